@@ -127,7 +127,7 @@ fn times(n: u64) -> String {
 /// For a rejection, returns the rejected input and the state that it conflicted with.
 pub fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     if let TraceKind::LossNoticed { operation, n_losses, .. } = event {
-        let request = operation.replace('_', " ");
+        let request = operation.as_str().replace('_', " ");
         return Some((
             fact::fact("request", request),
             fact::fact("storage lost", times(*n_losses)),

@@ -1,6 +1,7 @@
 //! Formats names, durations and numbers for display.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::Verb;
 use protocol::transaction::Decision;
 
 /// The role that a kind of object plays in its protocol.
@@ -115,13 +116,13 @@ pub(crate) fn decision_name(decision: Decision) -> String {
 }
 
 /// The display name of a message between objects, given its `operation` field.
-pub(crate) fn message_name(operation: &str) -> String {
+pub(crate) fn message_name(operation: &Verb) -> String {
     match operation {
-        "precommitted" => "ACK".to_owned(),
-        "outvoted" => "NACK".to_owned(),
-        "state_request" => "STATE?".to_owned(),
-        "state_report" => "STATE".to_owned(),
-        _ => operation.to_ascii_uppercase(),
+        Verb::Precommitted => "ACK".to_owned(),
+        Verb::Outvoted => "NACK".to_owned(),
+        Verb::StateRequest => "STATE?".to_owned(),
+        Verb::StateReport => "STATE".to_owned(),
+        _ => operation.as_str().to_ascii_uppercase(),
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct KnownRequest {
 impl KnownRequest {
     pub(crate) fn from_row(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
         let kind = call.to.object_kind().filter(|_| call.kind == CallKind::Request)?;
-        let operation = Operation::find(kind, call.operation.as_ref()?)?;
+        let operation = Operation::find(kind, call.operation.as_ref()?.as_str())?;
         let body = match attempts.first() {
             Some(attempt) => attempt.body.clone(),
             // The client may have used the Kubernetes API, which has other URLs and bodies.

@@ -15,9 +15,9 @@ use futures_channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
 use futures_util::StreamExt as _;
 use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, select};
 use leptos::prelude::*;
-use protocol::trace::TraceEvent;
+use protocol::trace::{Code, TraceEvent};
 use script::driver::Driver as _;
-use script::runner::{Check, RunError, Runner, StepReport};
+use script::runner::{CommandReport, RunError, Runner, StepReport};
 use wasm_bindgen_futures::spawn_local;
 
 use super::goal::Playing;
@@ -281,8 +281,11 @@ impl Session {
                 divergence::record(runner, &reason).await;
             }
         }
-        let lacks_store = |check: &Check| !check.met && check.found == "no_store";
-        if result?.is_some_and(|report| report.checks().any(lacks_store)) {
+        let lacks_store = |command: &CommandReport| {
+            command.checks.iter().any(|check| !check.met)
+                && command.outcome.as_ref().is_some_and(|it| it.code() == Code::NoStore)
+        };
+        if result?.is_some_and(|report| report.commands.iter().any(lacks_store)) {
             self.lab_error.set(Some(LabError::NoStore));
         }
         Ok(())

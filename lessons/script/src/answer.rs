@@ -33,14 +33,14 @@ fn observed_outcome(event: &TraceEvent) -> Option<String> {
     let is_relevant = |node: &NodeId| node.object_kind() != Some(ObjectKind::Server);
     match &event.kind {
         TraceKind::ReplyReceived { from, outcome, .. } if is_relevant(from) => {
-            Some(outcome.clone())
+            Some(outcome.to_string())
         }
-        TraceKind::ReplyFailed { from, reason } if is_relevant(from) => Some(reason.clone()),
+        TraceKind::ReplyFailed { from, reason } if is_relevant(from) => Some(reason.to_string()),
         TraceKind::ReplyDropped { from: other } | TraceKind::RequestDropped { to: other }
             if is_relevant(other) =>
         {
             Some("silence".to_owned())
         }
-        kind => kind.conclusion().map(str::to_owned),
+        kind => kind.conclusion().map(|code| code.to_string()),
     }
 }

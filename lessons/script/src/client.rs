@@ -17,13 +17,13 @@ mod restore;
 use std::collections::BTreeMap;
 
 use protocol::fence::FenceReply;
-use protocol::host::Envelope;
+use protocol::host::{Envelope, Unavailable};
 use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
-use protocol::trace::{MessageId, TraceEvent, TraceKind};
+use protocol::trace::{Code, MessageId, TraceEvent, TraceKind};
 use protocol::transaction::account::AccountReply;
 
 use crate::{MessageFault, Term};
@@ -115,11 +115,11 @@ pub enum Outcome {
     /// The object replied.
     Reply(Reply),
     /// The call failed: `crashed`, `down` or `unreachable`.
-    Unavailable(&'static str),
+    Unavailable(Unavailable),
     /// No response arrived, because the request or its reply was dropped.
     Silence,
     /// The result of a local check: `valid`, `expired`, `unknown`, or `follows` in an election.
-    Checked(&'static str),
+    Checked(&'static Code),
     /// The gateway has no route to the object.
     NoRoute,
     /// The result of a Redlock attempt.
@@ -136,7 +136,8 @@ impl Outcome {
     pub fn word(&self) -> &'static str {
         match self {
             Self::Reply(reply) => reply.outcome(),
-            Self::Unavailable(word) | Self::Checked(word) => word,
+            Self::Unavailable(cause) => cause.as_str(),
+            Self::Checked(code) => code.as_str(),
             Self::Silence => "silence",
             Self::NoRoute => "no_route",
             Self::Counted { has_majority: true, .. } => "majority",
@@ -144,11 +145,16 @@ impl Outcome {
         }
     }
 
+    /// The outcome's code in the event log.
+    pub fn code(&self) -> Code {
+        self.word().into()
+    }
+
     /// A one-line description for display.
     pub fn summary(&self) -> String {
         match self {
             Self::Reply(reply) => reply.summary(),
-            Self::Unavailable(word) => format!("no response: {word}"),
+            Self::Unavailable(cause) => format!("no response: {}", cause.as_str()),
             Self::Silence => "no response".to_owned(),
             Self::NoRoute => "no route".to_owned(),
             Self::Checked(word) => format!("by its own clock: {word}"),
@@ -314,7 +320,7 @@ impl Client {
     /// by the monotonic clock.
     pub fn check(&mut self, now_ms: u64, lease: &Name, is_monotonic: bool) -> Outcome {
         let Some(left_ms) = self.left_ms(now_ms, lease, is_monotonic) else {
-            return Outcome::Checked("unknown");
+            return Outcome::Checked(&Code::Unknown);
         };
         let clock = if is_monotonic { "stopwatch" } else { "own clock" };
         if left_ms > 0 {
@@ -326,12 +332,12 @@ impl Client {
             let text =
                 format!("by its {clock}, {} holds lease {lease} for another {left}", self.name);
             self.log_local_outcome(now_ms, text, "valid");
-            return Outcome::Checked("valid");
+            return Outcome::Checked(&Code::Valid);
         }
         let summary = format!("lease {lease} has expired by its {clock}");
         self.log_event(now_ms, None, TraceKind::ClientRefrained { summary });
-        self.drop_belief(now_ms, lease, "deadline");
-        Outcome::Checked("expired")
+        self.drop_belief(now_ms, lease, Code::Deadline);
+        Outcome::Checked(&Code::Expired)
     }
 
     /// Sets the fault to inject into the next request.
@@ -383,9 +389,9 @@ impl Client {
         match answer {
             None => Outcome::Silence,
             Some(Answer::Unavailable(cause)) => {
-                let reason = cause.as_str().to_owned();
+                let reason = cause.into();
                 self.log_event(now_ms, message, TraceKind::ReplyFailed { from, reason });
-                Outcome::Unavailable(cause.as_str())
+                Outcome::Unavailable(cause)
             }
             // The drop is logged, but the client learns nothing, not even the Lamport time.
             Some(Answer::Reply { .. }) if sent.fault == Some(MessageFault::DropReply) => {
@@ -394,7 +400,7 @@ impl Client {
             }
             Some(Answer::Reply { reply, lamport }) => {
                 self.lamport = self.lamport.max(lamport);
-                let (outcome, summary) = (reply.outcome().to_owned(), reply.summary());
+                let (outcome, summary) = (reply.code(), reply.summary());
                 let kind = TraceKind::ReplyReceived { from, outcome, summary };
                 self.log_event(now_ms, message, kind);
                 self.apply_reply(now_ms, sent, ttl_start_ms, &reply);
@@ -448,7 +454,7 @@ impl Client {
                 let believed = lease.and_then(|lease| Some((lease, self.belief(lease)?.token)));
                 if let Some((lease, _)) = believed.filter(|(_, token)| token == presented) {
                     let lease = lease.clone();
-                    self.drop_belief(now_ms, &lease, "lost");
+                    self.drop_belief(now_ms, &lease, Code::Lost);
                 }
             }
             (
@@ -488,22 +494,21 @@ impl Client {
                 self.log_event(now_ms, None, kind);
             }
             LeaseReply::Lost { .. } | LeaseReply::NotHolder { .. } => {
-                self.drop_belief(now_ms, &lease, "lost");
+                self.drop_belief(now_ms, &lease, Code::Lost);
             }
             // Another client holds the lease. A rejection that names this client does not mean the
             // lease is lost: the repaired rules also reject an acquire by the current holder.
             LeaseReply::Refused { holder, .. } if *holder != self.name => {
-                self.drop_belief(now_ms, &lease, "lost");
+                self.drop_belief(now_ms, &lease, Code::Lost);
             }
-            LeaseReply::Released => self.drop_belief(now_ms, &lease, "released"),
+            LeaseReply::Released => self.drop_belief(now_ms, &lease, Code::Released),
             _ => {}
         }
     }
 
-    fn drop_belief(&mut self, now_ms: u64, lease: &Name, reason: &str) {
+    fn drop_belief(&mut self, now_ms: u64, lease: &Name, reason: Code) {
         let Some(belief) = self.beliefs.remove(lease) else { return };
         let lease = NodeId::Object(belief.kind, lease.clone());
-        let reason = reason.to_owned();
         self.log_event(now_ms, None, TraceKind::BeliefLost { lease, token: belief.token, reason });
     }
 

@@ -50,7 +50,7 @@ use std::rc::Rc;
 use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::object::Request;
-use protocol::trace::{Annotation, TraceEvent, TraceKind};
+use protocol::trace::{Annotation, Code, TraceEvent, TraceKind};
 
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
@@ -468,7 +468,7 @@ impl<D: Driver + 'static> Runner<D> {
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
         let polls = matches!(action, ClientCommand::Acquire { poll: true, .. });
-        while polls && outcome.word() == "queued" {
+        while polls && outcome.code() == Code::Queued {
             let deadline_ms = self.held_deadline_ms(&to).await?;
             self.back_off(deadline_ms, POLL_MS).await?;
             let id = self.send_request(client, to.clone(), request.clone())?;

@@ -2,7 +2,7 @@
 
 use protocol::control::HeldClocks;
 use protocol::ids::NodeId;
-use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
+use protocol::trace::{CrashPoint, TraceEvent, TraceKind, Verb};
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::{Notes, Picture, PullRequest};
@@ -203,7 +203,7 @@ pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usiz
     for (index, event) in log.enumerate() {
         let is_skip = clocks.observe(event).is_some();
         let is_incidental = match &event.kind {
-            TraceKind::RequestSent { operation, .. } => operation == "get",
+            TraceKind::RequestSent { operation, .. } => operation == Verb::Get,
             TraceKind::MajorityMissed { n_locked, n_servers, .. }
                 if index >= start && 2 * n_locked > *n_servers =>
             {

@@ -237,10 +237,10 @@ fn resource_detail(
             id_conflict("write_id", write_id, "write")
         ),
         FenceReply::Full { .. } | FenceReply::TooManyIds { .. } => NEW_LAB.to_owned(),
-        FenceReply::StoreUnavailable { reason } if matches!(request, Request::Write(_)) => {
+        FenceReply::NoStore { reason } if matches!(request, Request::Write(_)) => {
             format!("{reason} The write may have been stored, so read the key before you retry.")
         }
-        FenceReply::StoreUnavailable { reason } => reason.clone(),
+        FenceReply::NoStore { reason } => reason.clone(),
         FenceReply::Duplicate { .. } => {
             "This write was already stored. Use a new `write_id` for a new write.".to_owned()
         }

@@ -257,6 +257,6 @@ fn rejection_event(old: Option<&Lease>, put: &PutLease, reply: &ApiserverReply) 
         leader: old.and_then(Lease::holder).map(ToOwned::to_owned),
         presented: put.version.map_or(0, crate::ids::Count::get),
         current: old.map_or(0, |old| old.version),
-        outcome: outcome.to_owned(),
+        outcome: outcome.into(),
     }
 }

@@ -18,7 +18,7 @@ use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{FencingToken, Label, Name, ObjectKind};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
-use crate::trace::{DecidedBy, TraceKind, decided};
+use crate::trace::{Code, DecidedBy, TraceKind, Verb, decided};
 use outside::{Statement, StoreOperation, StoreResponse};
 
 mod fingerprint;
@@ -266,7 +266,7 @@ impl FencedResource {
         if self.exceeds_scope_limit(&scope) {
             return FULL;
         }
-        if let Some(reply) = self.check_storage_loss(&scope, "claim", &claim, events) {
+        if let Some(reply) = self.check_storage_loss(&scope, Verb::Claim, &claim, events) {
             return reply;
         }
         let mark = self.mark(&scope);
@@ -289,7 +289,7 @@ impl FencedResource {
     fn check_storage_loss(
         &self,
         scope: &str,
-        operation: &str,
+        operation: Verb,
         claim: &Claim,
         events: &mut Events,
     ) -> Option<FenceReply> {
@@ -299,7 +299,7 @@ impl FencedResource {
         if is_known || self.rules.guard != Guard::Claimed || !self.rules.fence_per_lease {
             return None;
         }
-        let (operation, lease) = (operation.to_owned(), Some(Label::from(&claim.lease)));
+        let lease = Some(Label::from(&claim.lease));
         let kind = TraceKind::LossNoticed { n_losses, operation, lease };
         events.push((kind, decided!("notice_lost_storage")));
         Some(FenceReply::StorageLost { n_losses })
@@ -336,7 +336,7 @@ impl FencedResource {
             return Some(FULL);
         }
         let claim = Claim { lease: write.lease.clone(), token: write.token, after_loss: None };
-        if let Some(reply) = self.check_storage_loss(&scope, "write", &claim, events) {
+        if let Some(reply) = self.check_storage_loss(&scope, Verb::Write, &claim, events) {
             return Some(reply);
         }
         let mut mark = self.mark(&scope);
@@ -448,10 +448,10 @@ impl FencedResource {
 
     fn rejection_event(&self, write: &Write, mark: &Mark, reply: &FenceReply) -> TraceKind {
         let outcome = match reply {
-            FenceReply::NotClaimed { .. } => "not_claimed",
-            FenceReply::Gap { .. } => "gap",
-            FenceReply::Changed { .. } => "changed",
-            _ => "fenced",
+            FenceReply::NotClaimed { .. } => Code::NotClaimed,
+            FenceReply::Gap { .. } => Code::Gap,
+            FenceReply::Changed { .. } => Code::Changed,
+            _ => Code::Fenced,
         };
         TraceKind::WriteRefused {
             lease: Label::from(&write.lease),
@@ -459,7 +459,7 @@ impl FencedResource {
             value: write.value.get(),
             presented: write.token,
             high_water_mark: token(mark.high_water_mark),
-            outcome: outcome.to_owned(),
+            outcome,
             kept: self.record.values.get(write.key.as_str()).map(|stored| stored.value),
         }
     }
@@ -514,7 +514,7 @@ impl FencedResource {
                     return FULL;
                 }
                 let claim = Claim { lease: read_lease.clone(), token: presented, after_loss: None };
-                if let Some(reply) = self.check_storage_loss(&scope, "read", &claim, events) {
+                if let Some(reply) = self.check_storage_loss(&scope, Verb::Read, &claim, events) {
                     return reply;
                 }
                 self.record_claim(scope, presented);

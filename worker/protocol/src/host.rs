@@ -163,7 +163,7 @@ impl<M: ObjectType> Host<M> {
             turn.unavailable = Some(Unavailable::Lost);
         }
         if let Some(why) = turn.unavailable {
-            self.log_call_fault(now_ms, envelope, (operation, false), why.as_str(), &mut turn);
+            self.log_call_fault(now_ms, envelope, (operation, false), why.into(), &mut turn);
             return turn;
         }
         self.record.lamport = self.record.lamport.max(envelope.lamport);

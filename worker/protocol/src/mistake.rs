@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::advice::fenced;
 use crate::ids::{FencingToken, Label, NodeId};
-use crate::trace::sender_of;
+use crate::trace::{Code, Verb, sender_of};
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 
@@ -158,7 +158,7 @@ impl Mistakes {
             TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
                 self.tally.n_transfers += 1;
             }
-            TraceKind::RequestSent { operation, .. } if operation == "write" => {
+            TraceKind::RequestSent { operation, .. } if operation == Verb::Write => {
                 self.observe_send(event)
             }
             TraceKind::ReplyDropped { .. } => self.observe_lost_response(event),
@@ -274,8 +274,13 @@ impl Mistakes {
         Some(holder.filter(|holder| is_sender(&sender, holder.as_str())).cloned().unwrap_or(sender))
     }
 
-    fn observe_call(&mut self, event: &TraceEvent, (operation, is_reply): (&str, bool), how: &str) {
-        if operation == "read" && is_reply && how == "lost" {
+    fn observe_call(
+        &mut self,
+        event: &TraceEvent,
+        (operation, is_reply): (&Verb, bool),
+        how: &Code,
+    ) {
+        if operation == Verb::Read && is_reply && how == Code::Lost {
             // The client never saw the value, so the read does not count.
             let is_this_call = |request: &MessageId| event.request.as_ref() == Some(request);
             let lost = self.reads.iter().find(|(_, (_, request))| is_this_call(request));
@@ -284,16 +289,16 @@ impl Mistakes {
                 self.lost_reads.insert(slot.0, event.seq);
             }
         }
-        if operation == "write" && is_reply && how == "lost" {
+        if operation == Verb::Write && is_reply && how == Code::Lost {
             self.observe_lost_response(event);
         }
-        if operation == "write" && !is_reply && how == "delayed" {
+        if operation == Verb::Write && !is_reply && how == Code::Delayed {
             self.observe_send(event);
         }
-        let has_arrived = is_reply || matches!(how, "delayed" | "doubled");
+        let has_arrived = is_reply || matches!(how, Code::Delayed | Code::Doubled);
         let is_free = Label::try_from(event.node.name())
             .is_ok_and(|lease| !self.holders.contains_key(&lease));
-        if operation == "acquire" && !has_arrived && is_free {
+        if operation == Verb::Acquire && !has_arrived && is_free {
             self.warn_until(
                 event,
                 Remedy::RetryAcquire,
@@ -421,7 +426,7 @@ impl Mistakes {
                 )
             }
         };
-        if applied.is_none() && outcome == "fenced" {
+        if applied.is_none() && outcome == Code::Fenced {
             self.warn_until(event, Remedy::NewGrant, sentence);
         } else {
             self.warn(event, sentence);

@@ -19,7 +19,7 @@ use crate::rules::{BadRule, Preset, RuleValue, Rules, RulesUpdate};
 use crate::server::{Lock, LockServer, ServerInput, Unlock};
 use crate::shard::{Apply, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
 use crate::table::{Rows, TableSchema, Tabled};
-use crate::trace::{RequestParams, TraceKind};
+use crate::trace::{Code, RequestParams, TraceKind};
 use crate::transaction::acceptor::{Acceptor, AcceptorInput, ReadVotes};
 use crate::transaction::account::{Account, AccountInput, AccountReply, OpenAccount, ResolveHold};
 use crate::transaction::coordinator::{
@@ -412,7 +412,7 @@ impl Request {
     pub fn sent_to(&self, to: NodeId) -> TraceKind {
         TraceKind::RequestSent {
             to,
-            operation: self.operation().as_str().to_owned(),
+            operation: self.operation().into(),
             summary: self.summary(),
             params: Some(self.params()),
         }
@@ -498,6 +498,11 @@ impl Request {
 }
 
 impl Reply {
+    /// The response's `outcome`.
+    pub fn code(&self) -> Code {
+        self.outcome().into()
+    }
+
     /// Parses a JSON response from an object of this kind.
     ///
     /// # Errors

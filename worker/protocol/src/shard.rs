@@ -18,7 +18,7 @@ use crate::ids::{Count, Label, ObjectKind, Value};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
-use crate::trace::{DecidedBy, TraceKind, decided};
+use crate::trace::{Code, DecidedBy, TraceKind, Verb, decided};
 
 mod record;
 mod request;
@@ -204,31 +204,27 @@ impl ShardCoordinator {
     fn check_map(&self, apply: &Apply, events: &mut Events) -> Option<ShardReply> {
         let presented_epoch = apply.map_epoch.map_or(0, Count::get);
         let current_epoch = self.record.map_epoch;
-        let rejection = |outcome: &str| TraceKind::OperationRefused {
-            outcome: outcome.to_owned(),
-            presented_epoch,
-            current_epoch,
-        };
-        if let Some(reply) = self.check_storage_loss("apply", events) {
+        let rejection =
+            |outcome| TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
+        if let Some(reply) = self.check_storage_loss(Verb::Apply, events) {
             return Some(reply);
         }
         if self.record.sealed {
-            events.push((rejection("sealed"), decided!("sealed")));
+            events.push((rejection(Code::Sealed), decided!("sealed")));
             return Some(self.sealed_reply());
         }
         if self.rules.check_map_epoch && presented_epoch != current_epoch {
-            events.push((rejection("wrong_epoch"), decided!("check_map_epoch")));
+            events.push((rejection(Code::WrongEpoch), decided!("check_map_epoch")));
             return Some(ShardReply::WrongEpoch { current: current_epoch });
         }
         None
     }
 
     /// After storage loss, rejects requests until the shard is reopened with a shard map.
-    fn check_storage_loss(&self, operation: &str, events: &mut Events) -> Option<ShardReply> {
+    fn check_storage_loss(&self, operation: Verb, events: &mut Events) -> Option<ShardReply> {
         let n_losses = self.record.lost;
         (n_losses > 0).then(|| {
-            let (operation, lease) = (operation.to_owned(), None);
-            let kind = TraceKind::LossNoticed { n_losses, operation, lease };
+            let kind = TraceKind::LossNoticed { n_losses, operation, lease: None };
             events.push((kind, decided!("notice_lost_storage")));
             ShardReply::StorageLost { n_losses }
         })
@@ -360,7 +356,7 @@ impl ShardCoordinator {
 
     fn seal(&mut self, seal: Seal, events: &mut Events) -> ShardReply {
         let map_epoch = seal.map_epoch.get();
-        if let Some(reply) = self.check_storage_loss("seal", events) {
+        if let Some(reply) = self.check_storage_loss(Verb::Seal, events) {
             return reply;
         }
         if let Some(reply) = self.check_epoch_order(map_epoch, events) {
@@ -379,7 +375,7 @@ impl ShardCoordinator {
     fn open(&mut self, open: Open, events: &mut Events) -> ShardReply {
         let map_epoch = open.map_epoch.get();
         if open.after_loss.is_none_or(|count| count.get() != self.record.lost)
-            && let Some(reply) = self.check_storage_loss("open", events)
+            && let Some(reply) = self.check_storage_loss(Verb::Open, events)
         {
             return reply;
         }
@@ -424,7 +420,7 @@ impl ShardCoordinator {
         if presented_epoch >= current_epoch {
             return None;
         }
-        let outcome = "wrong_epoch".to_owned();
+        let outcome = Code::WrongEpoch;
         let kind = TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
         events.push((kind, decided!("check_map_epoch")));
         Some(ShardReply::WrongEpoch { current: current_epoch })

@@ -23,8 +23,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
 pub use event::{
-    Annotation, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, MessageParams,
-    RequestParams, Storage, TraceKind, sender_of,
+    Annotation, Code, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, MessageParams,
+    RequestParams, Storage, TraceKind, Verb, sender_of,
 };
 pub(crate) use event::{client_lifecycle, decided};
 pub use records::{DeltaEncoder, RecordChanges, Records, TableChanges};

@@ -2,6 +2,7 @@
 //!
 //! A fault counts only if it touched a request, a lock or a transaction that the result depends on.
 
+use protocol::trace::Verb;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
@@ -191,7 +192,7 @@ impl Search<'_> {
                 self.add(index, LinkKind::Crash);
             }
             let Some(trip) = self.log.trip(index) else { continue };
-            let is_update = matches!(trip.message.operation.as_str(), "write" | "apply");
+            let is_update = matches!(trip.message.operation, Verb::Write | Verb::Apply);
             if is_update
                 && trip.result.is_none()
                 && objects.contains(&&trip.message.to)
@@ -307,7 +308,7 @@ impl Search<'_> {
                     self.add(index, LinkKind::Guess);
                 }
                 // An inquiry fails only because of an earlier fault.
-                _ if message.is_none_or(|it| it.operation == "inquire") => {}
+                _ if message.is_none_or(|it| it.operation == Verb::Inquire) => {}
                 _ if self.log.is_withdrawal(index) => {}
                 kind => {
                     mishap(kind).into_iter().for_each(|it| self.add(index, LinkKind::Network(it)))

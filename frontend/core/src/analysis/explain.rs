@@ -93,9 +93,9 @@ pub fn rejection(log: &Playback, names: &Names, index: usize) -> Option<Rejectio
     })
 }
 
-fn title(node: &NodeId, outcome: &str, names: &Names) -> String {
+fn title(node: &NodeId, outcome: &Code, names: &Names) -> String {
     let (object, lease) = (names.phrase(node), names.lease(node));
-    match Code::decode(outcome) {
+    match outcome {
         _ if node.object_kind() == Some(ObjectKind::Apiserver) => {
             format!("Version conflict at {object}")
         }

@@ -145,7 +145,7 @@ mod tests {
                 value: 95,
                 presented: token(33),
                 high_water_mark: token(34),
-                outcome: "fenced".to_owned(),
+                outcome: protocol::trace::Code::Fenced,
                 kept: Some(120),
             },
         );

@@ -1,7 +1,7 @@
 //! The latest round of work at the shards: when each batch was sent, started and finished.
 
 use protocol::ids::NodeId;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use crate::playback::{Playback, Snapshot};
 
@@ -61,5 +61,5 @@ pub(crate) fn latest_round(log: &Playback, snapshot: &Snapshot) -> Vec<Batch> {
 /// The recipient of a `work` request.
 fn shard_of(event: &TraceEvent) -> Option<&NodeId> {
     let TraceKind::RequestSent { to, operation, .. } = &event.kind else { return None };
-    (operation == "work").then_some(to)
+    (operation == Verb::Work).then_some(to)
 }

@@ -11,7 +11,7 @@
 use std::ops::Range;
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{MessageId, TraceEvent, TraceKind};
+use protocol::trace::{MessageId, TraceEvent, TraceKind, Verb};
 
 use crate::playback::{CHECKPOINT_EVERY, Consequence, Playback, Snapshot, Tone};
 
@@ -91,7 +91,7 @@ pub enum Part {
 #[derive(Clone, Copy, Debug)]
 pub struct Call<'a> {
     pub id: &'a MessageId,
-    pub operation: &'a str,
+    pub operation: &'a Verb,
     /// The event that sent it or, if its client logs nothing, the first event that it caused.
     pub sent: &'a TraceEvent,
     /// The event that sent a routine response, or with which a client received any response.
@@ -188,7 +188,8 @@ impl<'a> Row<'a> {
 
     /// Whether this is a participant's INQUIRE, or the response to one.
     pub(crate) fn is_inquiry(&self) -> bool {
-        self.arrow().is_some_and(|arrow| matches!(arrow.call.operation, "inquire" | "status"))
+        self.arrow()
+            .is_some_and(|arrow| matches!(arrow.call.operation, Verb::Inquire | Verb::Status))
     }
 
     /// Whether this is the PREPARE to which a participant voted yes.
@@ -200,7 +201,8 @@ impl<'a> Row<'a> {
 
     /// Whether this is a stale holder's write, which was applied but did no damage by itself.
     fn is_stale_write(&self) -> bool {
-        let is_write = |it: &Arrow<'_>| it.part == Part::Request && it.call.operation == "write";
+        let is_write =
+            |it: &Arrow<'_>| it.part == Part::Request && it.call.operation == Verb::Write;
         self.tone == Tone::Warning && self.arrow().is_some_and(is_write)
     }
 
@@ -217,7 +219,7 @@ impl<'a> Row<'a> {
 
 impl Arrow<'_> {
     /// Identifies the messages that an object sent together, such as the PREPAREs of one transfer.
-    pub(crate) fn broadcast(&self) -> Option<(&NodeId, &str, u64)> {
+    pub(crate) fn broadcast(&self) -> Option<(&NodeId, &Verb, u64)> {
         let Call { sent, operation, is_duplicate, .. } = self.call;
         let is_request = matches!(sent.kind, TraceKind::MessageSent { reply_to: None, .. });
         let is_on_time = self.part == Part::Request && self.departure.is_none() && !is_duplicate;

@@ -38,7 +38,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
             dollars(*available)
         ),
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
-            let reason = reason.replace('_', " ");
+            let reason = reason.label();
             format!(
                 "{subject} votes no on transaction `{transaction}` ({}): {reason}. {} is \
                  available.",

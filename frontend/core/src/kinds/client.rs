@@ -27,9 +27,9 @@ pub fn note(event: &TraceKind) -> Option<String> {
             "checks its lease: expired".to_owned()
         }
         TraceKind::Noted { .. } => match event.conclusion()? {
-            "valid" => "checks its lease: valid".to_owned(),
-            "follows" => format!("sees that {} leads", event.seen_leader()?.0),
-            "no_route" => "finds no route".to_owned(),
+            Code::Valid => "checks its lease: valid".to_owned(),
+            Code::Follows => format!("sees that {} leads", event.seen_leader()?.0),
+            Code::NoRoute => "finds no route".to_owned(),
             _ => return None,
         },
         _ => return None,

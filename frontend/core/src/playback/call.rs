@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use protocol::ids::{FencingToken, NodeId};
-use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{RequestParams, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::client::Belief;
 use super::snapshot::Snapshot;
@@ -55,53 +55,59 @@ fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent, time_ms: u64) {
 }
 
 /// Infers a request's operation, summary and parameters from the event that it caused.
-pub(crate) fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
+pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
     let no_params = RequestParams::default();
     let with_token =
         |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
     match kind {
         TraceKind::LeaseRenewed { token, .. }
         | TraceKind::RenewalRefused { presented: token, .. } => {
-            ("renew", format!("renew token {token}"), with_token(token))
+            (Verb::Renew, format!("renew token {token}"), with_token(token))
         }
         TraceKind::LeaseReleased { token, .. }
         | TraceKind::ReleaseRepeated { token }
         | TraceKind::ReleaseRefused { presented: token, .. } => {
-            ("release", format!("release token {token}"), with_token(token))
+            (Verb::Release, format!("release token {token}"), with_token(token))
         }
         TraceKind::Claimed { token, .. } | TraceKind::ClaimRefused { presented: token, .. } => {
-            ("claim", format!("claim · token {token}"), with_token(token))
+            (Verb::Claim, format!("claim · token {token}"), with_token(token))
         }
         TraceKind::WriteApplied { key, value, token, .. }
         | TraceKind::WriteAdmitted { key, value, token, .. }
         | TraceKind::WriteRefused { key, value, presented: token, .. } => {
             let text = format!("write {key} = {value} · token {token}");
-            ("write", text, RequestParams { key: Some(key.clone()), ..with_token(token) })
+            (Verb::Write, text, RequestParams { key: Some(key.clone()), ..with_token(token) })
         }
-        TraceKind::WriteRepeated { key, .. } => {
-            ("write", format!("write {key}"), RequestParams { key: Some(key.clone()), ..no_params })
-        }
-        TraceKind::ValueRead { key, .. } | TraceKind::ReadRefused { key, .. } => {
-            ("read", format!("read {key}"), RequestParams { key: Some(key.clone()), ..no_params })
-        }
+        TraceKind::WriteRepeated { key, .. } => (
+            Verb::Write,
+            format!("write {key}"),
+            RequestParams { key: Some(key.clone()), ..no_params },
+        ),
+        TraceKind::ValueRead { key, .. } | TraceKind::ReadRefused { key, .. } => (
+            Verb::Read,
+            format!("read {key}"),
+            RequestParams { key: Some(key.clone()), ..no_params },
+        ),
         TraceKind::OperationApplied { summary, .. }
-        | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), no_params),
+        | TraceKind::OperationNumbered { summary, .. } => (Verb::Apply, summary.clone(), no_params),
         TraceKind::ElectionStored { lease, .. } | TraceKind::ElectionRefused { lease, .. } => {
-            ("put", format!("put {lease}"), no_params)
+            (Verb::Put, format!("put {lease}"), no_params)
         }
-        TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), no_params),
+        TraceKind::ElectionDeleted { lease } => {
+            (Verb::Delete, format!("delete {lease}"), no_params)
+        }
         TraceKind::AccountOpened { balance } => {
-            ("open", format!("open with ${balance}"), no_params)
+            (Verb::Open, format!("open with ${balance}"), no_params)
         }
         _ => {
-            let name = operation(kind).unwrap_or("request");
-            (name, name.to_owned(), no_params)
+            let name = operation(kind).unwrap_or_else(|| "request".into());
+(name.clone(), name.to_string(), no_params)
         }
     }
 }
 
 /// The operation behind an event, for a caller that needs none of the request's fields.
-pub(crate) fn operation(kind: &TraceKind) -> Option<&str> {
+pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
     use TraceKind::*;
     Some(match kind {
         LeaseGranted { .. }
@@ -110,29 +116,29 @@ pub(crate) fn operation(kind: &TraceKind) -> Option<&str> {
         | RequestRepeated { .. }
         | RequestExpired { .. }
         | RequestConflicted { .. }
-        | TokensExhausted => "acquire",
-        WaiterLeft { .. } => "leave",
-        WriteConflicted { .. } => "write",
+        | TokensExhausted => Verb::Acquire,
+        WaiterLeft { .. } => Verb::Leave,
+        WriteConflicted { .. } => Verb::Write,
         OperationNumbered { .. }
         | OperationApplied { .. }
         | OperationRepeated { .. }
         | OperationConflicted { .. }
         | OperationMisplaced { .. }
-        | OperationRefused { .. } => "apply",
-        WorkBegun { .. } => "work",
-        ShardSealed { .. } => "seal",
-        ShardOpened { .. } => "open",
-        PreparingRecorded { .. } | RunRefused { .. } | OutcomeTold { .. } => "run",
-        HoldResolved { .. } | ResolveSent { .. } => "resolve",
-        WrittenOff { .. } => "write-off",
-        TransactionForgotten | ForgetRefused { .. } => "forget",
-        Locked { .. } | LockRefused { .. } => "lock",
-        Unlocked { .. } | UnlockRefused { .. } => "unlock",
-        ElectionStored { .. } | ElectionRefused { .. } => "put",
-        ElectionDeleted { .. } => "delete",
+        | OperationRefused { .. } => Verb::Apply,
+        WorkBegun { .. } => Verb::Work,
+        ShardSealed { .. } => Verb::Seal,
+        ShardOpened { .. } => Verb::Open,
+        PreparingRecorded { .. } | RunRefused { .. } | OutcomeTold { .. } => Verb::Run,
+        HoldResolved { .. } | ResolveSent { .. } => Verb::Resolve,
+        WrittenOff { .. } => Verb::WriteOff,
+        TransactionForgotten | ForgetRefused { .. } => Verb::Forget,
+        Locked { .. } | LockRefused { .. } => Verb::Lock,
+        Unlocked { .. } | UnlockRefused { .. } => Verb::Unlock,
+        ElectionStored { .. } | ElectionRefused { .. } => Verb::Put,
+        ElectionDeleted { .. } => Verb::Delete,
         CallDisturbed { operation, .. }
         | LossNoticed { operation, .. }
-        | MessageDelivered { operation, .. } => operation,
+        | MessageDelivered { operation, .. } => operation.clone(),
         _ => return None,
     })
 }

@@ -1,8 +1,7 @@
 //! Applies one event to a snapshot.
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::Operation;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::Code;
 use super::client::{Activity, Belief, Client, Majority, ReadValue};
@@ -102,12 +101,12 @@ impl Snapshot {
         match &event.kind {
             TraceKind::RequestSent { to, params, operation, .. } => {
                 // Under its next lease, the client would seem to have read these values again.
-                if operation == Operation::Release.as_str() {
+                if operation == Verb::Release {
                     client.reads.clear();
                 }
                 client.activity = Activity::Waiting { on: to.clone() };
                 let token = params.as_ref().and_then(|params| params.token);
-                client.has_given_up &= operation != Operation::Acquire.as_str();
+                client.has_given_up &= operation != Verb::Acquire;
                 client.sent_token = token.filter(|token| token.get() > 0).or(client.sent_token);
             }
             TraceKind::ReplyReceived { from, outcome, .. }
@@ -119,7 +118,7 @@ impl Snapshot {
                     let outcome = match (has_reply, Code::of(&event.kind)) {
                         (false, _) => "no result".to_owned(),
                         (true, Code::Refused) => RETRY_REJECTED.to_owned(),
-                        (true, _) => outcome.replace('_', " "),
+                        (true, _) => outcome.label(),
                     };
                     client.record_outcome(from, outcome, index);
                 }

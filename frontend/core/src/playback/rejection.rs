@@ -2,32 +2,32 @@
 //!
 //! The match has no wildcard arm, because a new kind of rejection would then be shown as a success.
 
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 
 /// The outcome, if the event is a rejection.
-pub fn rejection_outcome(kind: &TraceKind) -> Option<&str> {
+pub fn rejection_outcome(kind: &TraceKind) -> Option<&Code> {
     match kind {
-        TraceKind::LeaseRefused { .. } => Some("refused"),
-        TraceKind::ReleaseRefused { .. } => Some("not_holder"),
-        TraceKind::RenewalRefused { .. } => Some("lost"),
-        TraceKind::RequestExpired { .. } => Some("timeout"),
+        TraceKind::LeaseRefused { .. } => Some(&Code::Refused),
+        TraceKind::ReleaseRefused { .. } => Some(&Code::NotHolder),
+        TraceKind::RenewalRefused { .. } => Some(&Code::Lost),
+        TraceKind::RequestExpired { .. } => Some(&Code::Timeout),
         TraceKind::RequestConflicted { .. }
         | TraceKind::WriteConflicted { .. }
-        | TraceKind::OperationConflicted { .. } => Some("conflict"),
-        TraceKind::TokensExhausted => Some("exhausted"),
-        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => Some("fenced"),
+        | TraceKind::OperationConflicted { .. } => Some(&Code::Conflict),
+        TraceKind::TokensExhausted => Some(&Code::Exhausted),
+        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => Some(&Code::Fenced),
         TraceKind::WriteRefused { outcome, .. }
         | TraceKind::OperationRefused { outcome, .. }
         | TraceKind::RunRefused { outcome, .. } => Some(outcome),
-        TraceKind::OperationMisplaced { .. } => Some("gap"),
-        TraceKind::PrepareRefused { .. } => Some("no"),
-        TraceKind::DecisionRefused { answer, .. } => Some(answer.as_str()),
-        TraceKind::ForgetRefused { .. } => Some("refused"),
-        TraceKind::LockRefused { .. } => Some("taken"),
-        TraceKind::UnlockRefused { .. } => Some("not_yours"),
-        TraceKind::BallotRefused { .. } => Some("outvoted"),
+        TraceKind::OperationMisplaced { .. } => Some(&Code::Gap),
+        TraceKind::PrepareRefused { .. } => Some(&Code::No),
+        TraceKind::DecisionRefused { .. } => Some(Code::of(kind)),
+        TraceKind::ForgetRefused { .. } => Some(&Code::Refused),
+        TraceKind::LockRefused { .. } => Some(&Code::Taken),
+        TraceKind::UnlockRefused { .. } => Some(&Code::NotYours),
+        TraceKind::BallotRefused { .. } => Some(&Code::Outvoted),
         TraceKind::ElectionRefused { outcome, .. } => Some(outcome),
-        TraceKind::LossNoticed { .. } => Some("storage_lost"),
+        TraceKind::LossNoticed { .. } => Some(&Code::StorageLost),
         TraceKind::RequestSent { .. }
         | TraceKind::RequestDropped { .. }
         | TraceKind::RequestDelayed { .. }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use lessons::lesson::{add_involved, is_command};
 use protocol::ids::NodeId;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 use super::Playback;
@@ -62,8 +62,7 @@ pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEven
         spans.push(StepSpan { id, start: index, involved, experiment_kind, transfer_start: None });
     }
     if let Some(span) = spans.last_mut() {
-        let is_transfer =
-            matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == "run");
+        let is_transfer = matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == Verb::Run);
         if is_transfer && span.experiment_kind.is_some_and(ExperimentKind::starts_transfer) {
             span.transfer_start = Some(index);
         }

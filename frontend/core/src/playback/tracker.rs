@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use protocol::ids::NodeId;
-use protocol::trace::{GrantedBy, MessageId, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{GrantedBy, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::call::infer_request;
 use super::entry::Entry;
@@ -47,7 +47,7 @@ fn sent_by(event: &TraceEvent, before: &Snapshot, is_known: bool) -> Option<Mess
     let (from, to, operation, is_untraced) = match &event.kind {
         TraceKind::RequestSent { to, operation, .. }
         | TraceKind::MessageSent { to, operation, .. } => {
-            (Some(event.node.clone()), to, operation.as_str(), false)
+            (Some(event.node.clone()), to, operation.clone(), false)
         }
         _ if is_known || event.node.is_client() => return None,
         kind if is_result(kind) || matches!(kind, TraceKind::CallDisturbed { .. }) => {
@@ -57,7 +57,7 @@ fn sent_by(event: &TraceEvent, before: &Snapshot, is_known: bool) -> Option<Mess
         }
         _ => return None,
     };
-    let (id, to, operation) = (id.clone(), to.clone(), operation.to_owned());
+    let (id, to) = (id.clone(), to.clone());
     Some(Message { id, from, to, operation, sent: before.cursor, is_untraced })
 }
 
@@ -132,7 +132,7 @@ fn advance(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>) -> usize {
         },
         Crashed { .. } if let Some(position) = moving => (position, Fate::Arrived(index)),
         // A batch stores its idempotency key when it ends, long after its request arrived.
-        OperationApplied { .. } if copies[0].message.operation == "work" => return latest,
+        OperationApplied { .. } if copies[0].message.operation == Verb::Work => return latest,
         kind if is_result(kind) && event.node == copies[0].message.to => {
             return take_result(log, event, copies, latest);
         }
@@ -181,7 +181,7 @@ fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest
             if matches!(event.kind, TraceKind::ValueRead { .. }) =>
         {
             if message.is_untraced {
-                Arc::make_mut(&mut copies[latest].message).operation = "read".to_owned();
+                Arc::make_mut(&mut copies[latest].message).operation = Verb::Read;
             }
             copies[latest].result = Some(index);
             return latest;

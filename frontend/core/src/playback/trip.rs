@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use protocol::ids::NodeId;
-use protocol::trace::MessageId;
+use protocol::trace::{MessageId, Verb};
 
 use super::Code;
 
@@ -17,7 +17,7 @@ pub(crate) struct Message {
     /// `None` if the log does not say.
     pub(crate) from: Option<NodeId>,
     pub(crate) to: NodeId,
-    pub(crate) operation: String,
+    pub(crate) operation: Verb,
     /// The event that sent it or, if it is untraced, the first event that it caused.
     pub(crate) sent: usize,
     /// Whether the sender logs nothing, so that the log never shows a response arriving.
@@ -62,8 +62,8 @@ pub enum Loss {
     Crashed,
 }
 
-impl From<Code> for Loss {
-    fn from(code: Code) -> Self {
+impl From<&Code> for Loss {
+    fn from(code: &Code) -> Self {
         match code {
             Code::Lost => Self::Dropped,
             Code::Down => Self::Down,

@@ -192,13 +192,11 @@ impl TestLab {
         let answer = self.world.answer(ticket)?;
         let from = sent.to.clone();
         let kind = match &answer {
-            Answer::Reply { reply, .. } => TraceKind::ReplyReceived {
-                from,
-                outcome: reply.outcome().to_owned(),
-                summary: reply.summary(),
-            },
+            Answer::Reply { reply, .. } => {
+                TraceKind::ReplyReceived { from, outcome: reply.code(), summary: reply.summary() }
+            }
             Answer::Unavailable(reason) => {
-                TraceKind::ReplyFailed { from, reason: reason.as_str().to_owned() }
+                TraceKind::ReplyFailed { from, reason: (*reason).into() }
             }
         };
         self.note(&sent.client, Some(sent.id.clone()), kind);

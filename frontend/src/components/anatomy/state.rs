@@ -6,7 +6,7 @@
 use protocol::ids::NodeId;
 use protocol::object::ObjectRecord;
 use protocol::shard::Op;
-use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
+use protocol::trace::{CrashPoint, TraceEvent, TraceKind, Verb};
 
 /// The step and the goal in which two clients can send their requests at the same time.
 const CONCURRENT_STEPS: [&str; 2] = ["input-gate", "lose-view"];
@@ -103,11 +103,11 @@ impl Anatomy {
         let client = event.node.name();
         match &event.kind {
             TraceKind::RequestSent { to, operation, .. } => {
-                let method = match operation.as_str() {
-                    "apply" if is_flush => "flush",
-                    "apply" => "add",
-                    "acquire" => "edit",
-                    other => other,
+                let method = match operation {
+                    Verb::Apply if is_flush => "flush",
+                    Verb::Apply => "add",
+                    Verb::Acquire => "edit",
+                    other => other.as_str(),
                 };
                 let name = to.name();
                 if is_flush {

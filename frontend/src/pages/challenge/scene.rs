@@ -98,7 +98,9 @@ fn moves(view: &View, log: &Playback) -> Vec<Control<Press>> {
             }
             MoveKind::Message { from, to, operation, n_earlier, fails, .. } => {
                 let mut alike = held.iter().filter(|it| {
-                    it.from.name() == from && it.to.name() == to && it.operation == *operation
+                    it.from.name() == from
+                        && it.to.name() == to
+                        && it.operation.as_str() == operation
                 });
                 if let Some(message) = alike.nth(*n_earlier) {
                     let act = if *fails { Act::Fail } else { Act::Deliver };

@@ -5,8 +5,7 @@ use std::slice;
 use frontend_core::playback::{Playback, Snapshot};
 use lessons::lesson::StepFocus;
 use model_checker::challenge::View;
-use protocol::object::Operation;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 
 /// Stages a snapshot of an attempt's `log` in its zero-based `step`.
 pub(crate) fn stage(
@@ -36,7 +35,7 @@ pub(crate) fn stage(
 fn opening_write_end(log: &Playback) -> Option<usize> {
     let setup = || log.events().take_while(|event| event.kind.step().is_none());
     let is_write = setup().find_map(|event| match &event.kind {
-        TraceKind::RequestSent { operation, .. } => Some(operation == Operation::Write.as_str()),
+        TraceKind::RequestSent { operation, .. } => Some(operation == Verb::Write),
         _ => None,
     })?;
     let reply = setup().position(|event| matches!(event.kind, TraceKind::ReplyReceived { .. }))?;

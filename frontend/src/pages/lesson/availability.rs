@@ -5,7 +5,7 @@
 
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 use script::{Script, Step};
 
 use crate::components::measured_run::{MeasuredRun, by_step};
@@ -124,7 +124,7 @@ fn cases(steps: &[Step], log: &Playback) -> Vec<Case> {
         match &event.kind {
             TraceKind::Crashed { .. } => case.n_down += 1,
             TraceKind::ReplyReceived { outcome, .. } => {
-                case.is_committed = Some(outcome == "committed");
+                case.is_committed = Some(outcome == Code::Committed);
             }
             TraceKind::ReplyFailed { .. } => case.is_committed = Some(false),
             _ => {}

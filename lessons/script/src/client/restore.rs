@@ -9,7 +9,7 @@ mod tests;
 use protocol::apiserver::Lease;
 use protocol::control::HeldClocks;
 use protocol::ids::{Label, NodeId, ObjectKind};
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
+use protocol::trace::{Code, ObjectRecord, TraceEvent, TraceKind};
 
 use super::{Belief, Client, Sealed};
 
@@ -59,18 +59,20 @@ impl Client {
                         && matches!(sent.kind, TraceKind::RequestSent { .. })
                 };
                 let sent = log[..index].iter().rposition(is_request).unwrap_or(0);
-                match (kind, outcome.as_str()) {
-                    (ObjectKind::Lease, "granted") => {
+                match (kind, outcome) {
+                    (ObjectKind::Lease, Code::Granted) => {
                         self.requested_at_ms.insert(name.clone(), log[sent].at_ms);
                     }
-                    (ObjectKind::Apiserver, "found" | "stored") => {
+                    (ObjectKind::Apiserver, Code::Found | Code::Stored) => {
                         if let Some(lease) = returned_lease(log, index, from) {
                             self.observe(event.at_ms, name, lease);
                         }
                     }
-                    (ObjectKind::Apiserver, "missing" | "deleted") => self.observe_absence(name),
-                    (ObjectKind::Apiserver, "conflict") => self.forget_election(name),
-                    (_, "value" | "sealed" | "storage_lost") => {
+                    (ObjectKind::Apiserver, Code::Missing | Code::Deleted) => {
+                        self.observe_absence(name)
+                    }
+                    (ObjectKind::Apiserver, Code::Conflict) => self.forget_election(name),
+                    (_, Code::Value | Code::Sealed | Code::StorageLost) => {
                         self.replay_response(event, from, log, sent)
                     }
                     _ => {}

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use protocol::control::{Control, ControlReply, Delivery, OutboxAction};
 use protocol::ids::{Name, NodeId};
-use protocol::trace::{DeliveryMode, MessageId, TraceEvent, TraceKind};
+use protocol::trace::{DeliveryMode, MessageId, TraceEvent, TraceKind, Verb};
 
 use super::Runner;
 use super::checks::{Check, LOG_POLL_MS, LOG_TIMEOUT_MS};
@@ -30,7 +30,7 @@ pub struct HeldMessage {
     /// The recipient.
     pub to: NodeId,
     /// The message type: `prepare`.
-    pub operation: String,
+    pub operation: Verb,
     /// A summary of the contents: `prepare -30`.
     pub summary: String,
 }
@@ -41,7 +41,7 @@ type Selector<'a> = (&'a str, Option<&'a Name>, u64);
 impl HeldMessage {
     fn matches(&self, from: &NodeId, (message, to, _): Selector<'_>) -> bool {
         self.from == *from
-            && (message == "*" || self.operation == message)
+            && (message == "*" || self.operation.as_str() == message)
             && to.is_none_or(|name| self.to.name() == name.as_str())
     }
 }
@@ -49,7 +49,7 @@ impl HeldMessage {
 /// Returns the messages that are still held at the end of `log`, oldest first.
 pub fn held_messages<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<HeldMessage> {
     let mut messages: Vec<HeldMessage> = Vec::new();
-    let mut contents: BTreeMap<&MessageId, (&str, &str)> = BTreeMap::new();
+    let mut contents: BTreeMap<&MessageId, (&Verb, &str)> = BTreeMap::new();
     for event in log {
         let from = &event.node;
         match (&event.kind, &event.request) {
@@ -63,7 +63,7 @@ pub fn held_messages<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<H
                     message: message.clone(),
                     from: from.clone(),
                     to: to.clone(),
-                    operation: (*operation).to_owned(),
+                    operation: (*operation).clone(),
                     summary: (*summary).to_owned(),
                 });
             }

@@ -1,6 +1,7 @@
 //! Runs a candidate's attempts to acquire or renew a Kubernetes-style lease.
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind, TtlMs};
+use protocol::trace::Code;
 
 use super::Runner;
 use crate::client::{Move, Outcome};
@@ -20,7 +21,7 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<Outcome, String> {
         loop {
             let outcome = self.try_acquire_or_renew(client, name, ttl_ms).await?;
-            if !waits || outcome.word() == "stored" {
+            if !waits || outcome.code() == Code::Stored {
                 return Ok(outcome);
             }
             let expiry_ms = self.client_mut(client)?.election_expiry_ms(name);
@@ -49,19 +50,19 @@ impl<D: Driver + 'static> Runner<D> {
         if !is_disturbed {
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
-        if outcome.word() == "conflict" {
+        if outcome.code() == Code::Conflict {
             // The cached lease is stale, so discard it and read the current one.
             self.client_mut(client)?.forget_election(name);
             let request = self.client_mut(client)?.election_request(sent_at_ms, name, duration_s);
             let id = self.send_request(client, server.clone(), request)?;
             outcome = self.await_response(id).await?;
         }
-        if !matches!(outcome.word(), "found" | "missing") {
+        if !matches!(outcome.code(), Code::Found | Code::Missing) {
             return Ok(outcome);
         }
         let now_ms = self.driver.now_ms();
         match self.client_mut(client)?.next_move(now_ms, name, duration_s) {
-            Move::Follows => Ok(Outcome::Checked("follows")),
+            Move::Follows => Ok(Outcome::Checked(&Code::Follows)),
             Move::Request(request) => {
                 let id = self.send_request(client, server, *request)?;
                 self.await_response(id).await

@@ -33,7 +33,7 @@ impl ObjectFaults {
         } else if let (NodeId::Client(from), TraceKind::RequestSent { to, operation, .. }) =
             (&event.node, &event.kind)
         {
-            self.consume(to, operation, Some(from));
+            self.consume(to, operation.as_str(), Some(from));
         }
     }
 

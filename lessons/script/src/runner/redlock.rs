@@ -6,6 +6,7 @@
 use protocol::ids::{Label, NodeId, ObjectKind, TtlMs};
 use protocol::object::Request;
 use protocol::server::{Lock, Unlock};
+use protocol::trace::Code;
 
 use super::Runner;
 use crate::client::{Outcome, Tally};
@@ -50,7 +51,8 @@ impl<D: Driver + 'static> Runner<D> {
         let value = self.client_mut(client)?.next_lock_value();
         let lock = Request::Lock(Lock { value: value.clone(), ttl_ms });
         let outcomes = self.broadcast(client, &servers, &lock).await?;
-        let n_locked = outcomes.iter().filter(|outcome| outcome.word() == "locked").count() as u64;
+        let n_locked =
+            outcomes.iter().filter(|outcome| outcome.code() == Code::Locked).count() as u64;
         let tally = Tally { value: value.clone(), n_locked, n_servers: servers.len() as u64 };
         let now_ms = self.driver.now_ms();
         self.set_lock_expiry(now_ms + ttl_ms.get());
@@ -59,7 +61,7 @@ impl<D: Driver + 'static> Runner<D> {
         if !has_majority {
             // A server that did not respond may still have granted the lock.
             let may_be_locked = servers.into_iter().zip(&outcomes);
-            let may_be_locked = may_be_locked.filter(|(_, outcome)| outcome.word() != "taken");
+            let may_be_locked = may_be_locked.filter(|(_, outcome)| outcome.code() != Code::Taken);
             let servers: Vec<_> = may_be_locked.map(|(server, _)| server).collect();
             self.broadcast(client, &servers, &Request::Unlock(Unlock { value })).await?;
         }

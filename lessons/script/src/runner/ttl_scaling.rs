@@ -7,7 +7,7 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 
 use protocol::ids::{Label, NodeId, OutOfRange, TtlMs};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 /// A TTL must cover this many median round trips.
 const MEDIAN_RTTS_PER_TTL: u64 = 12;
@@ -49,7 +49,7 @@ impl TtlScaler {
                 && matches!(received.kind, TraceKind::ReplyReceived { .. })
                 && sent.request == received.request
                 // A whole transaction takes several round trips.
-                && operation.as_str() != "run"
+                && operation != Verb::Run
                 && received.at_ms.saturating_sub(sent.at_ms) < injected_ms
             {
                 self.record_rtt(received.at_ms.saturating_sub(sent.at_ms));

@@ -1,7 +1,7 @@
 //! A timer in a client's process, which renews its lease unless `now - last < TTL / 3`.
 
 use protocol::ids::{Label, Name};
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 
 use super::Runner;
 use crate::driver::Driver;
@@ -74,7 +74,7 @@ impl<D: Driver + 'static> Runner<D> {
             let ttl_ms = renewal.ttl_ms.try_into().map_err(|error| format!("{error}"))?;
             let renew = ClientCommand::Renew { lease, ttl_ms, token: None };
             let outcome = self.run_client_command(&client, &renew, false).await?;
-            if outcome.is_none_or(|outcome| outcome.word() != "granted") {
+            if outcome.is_none_or(|outcome| outcome.code() != Code::Granted) {
                 self.watchdogs[renewal.watchdog].retry_at_ms = renewal.at_ms + renewal.period_ms();
             }
         }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use protocol::rules::Preset;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 use script::driver::Driver as _;
 use script::parse;
 use script::runner::Runner;
@@ -23,7 +23,7 @@ fn n_renewals(time: &str, clock: &str, commands: &str) -> Result<usize, String> 
     let log = || block_on(driver.log_after(0)).unwrap();
     let mut runner = Runner::restore(script, Rc::clone(&driver), &log());
     block_on(runner.run_step()).map_err(|error| error.problem)?;
-    let renews = |kind: &TraceKind| matches!(kind, TraceKind::RequestSent { operation, .. } if operation == "renew");
+    let renews = |kind: &TraceKind| matches!(kind, TraceKind::RequestSent { operation, .. } if operation == Verb::Renew);
     Ok(log().iter().filter(|event| renews(&event.kind)).count())
 }
 

@@ -2,7 +2,7 @@
 
 use protocol::fence::{FenceInput, FenceRecord, FenceReply, FencedResource};
 use protocol::machine::Machine as _;
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 
 use super::inputs::key;
 use super::{LeaseState, LeaseStateSpace, write_bit};
@@ -44,8 +44,8 @@ impl LeaseState {
                 self.observe_effect(message, event, before);
             }
             TraceKind::WriteRefused { outcome, .. } => {
-                self.flag_if(outcome == "fenced", LeaseProperty::Fenced);
-                self.flag_if(outcome == "gap", LeaseProperty::Gap);
+                self.flag_if(outcome == Code::Fenced, LeaseProperty::Fenced);
+                self.flag_if(outcome == Code::Gap, LeaseProperty::Gap);
                 return;
             }
             TraceKind::WriteRepeated { .. } => return self.flag_if(true, LeaseProperty::Duplicate),

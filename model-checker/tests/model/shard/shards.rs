@@ -16,7 +16,7 @@ use protocol::shard::{
     Apply, MovedOperation, Op, Open, Seal, ShardCoordinator, ShardInput, ShardRecord, ShardReply,
     ShardRules,
 };
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 use stateright::{Model, Property};
 
 use super::claims::properties;
@@ -495,9 +495,9 @@ impl MigrationState {
             TraceKind::OperationMisplaced { .. } => self.flag_if(true, ShardProperty::Gap),
             TraceKind::OperationRepeated { .. } => self.flag_if(true, ShardProperty::Duplicate),
             TraceKind::OperationRefused { outcome, .. } => {
-                self.flag_if(outcome == "sealed", ShardProperty::RejectedBySealed);
+                self.flag_if(outcome == Code::Sealed, ShardProperty::RejectedBySealed);
                 self.flag_if(
-                    outcome == "wrong_epoch" && at == ShardId::New,
+                    outcome == Code::WrongEpoch && at == ShardId::New,
                     ShardProperty::TooEarly,
                 );
             }

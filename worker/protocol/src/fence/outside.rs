@@ -18,7 +18,7 @@ use super::{
 };
 use crate::hash::content_hash;
 use crate::ids::{FencingToken, Label};
-use crate::trace::{TraceKind, decided};
+use crate::trace::{Code, TraceKind, decided};
 
 #[cfg(test)]
 mod tests;
@@ -291,7 +291,7 @@ impl FencedResource {
         let (row, is_rejected) = match response {
             StoreResponse::Failed(reason) => {
                 events.push((TraceKind::StoreFailed { reason: reason.clone() }, None));
-                return FenceReply::StoreUnavailable { reason };
+                return FenceReply::NoStore { reason };
             }
             StoreResponse::Row(row) => (row, false),
             StoreResponse::Refused(row) => (Some(row), true),
@@ -328,7 +328,7 @@ impl FencedResource {
                     let reason = OUTCOME_UNKNOWN.to_owned();
                     let kind = TraceKind::StoreFailed { reason: reason.clone() };
                     events.push((kind, decided!("store")));
-                    return FenceReply::StoreUnavailable { reason };
+                    return FenceReply::NoStore { reason };
                 };
                 // The first attempt succeeded, but its response was lost.
                 let write = Write { token, ..write };
@@ -350,14 +350,14 @@ impl FencedResource {
             StoreOperation::Write(write) if is_rejected => {
                 self.record_result(&write, None);
                 let is_fenced = store == Store::Table && has_fence && row.token > write.token.get();
-                let outcome = if is_fenced { "fenced" } else { "changed" };
+                let outcome = if is_fenced { Code::Fenced } else { Code::Changed };
                 let kind = TraceKind::WriteRefused {
                     lease: Label::from(&write.lease),
                     key,
                     value: write.value.get(),
                     presented: write.token,
                     high_water_mark: token(row.token),
-                    outcome: outcome.to_owned(),
+                    outcome,
                     kept: (row != NOTHING).then_some(row.value),
                 };
                 events.push((kind, decided!("store")));

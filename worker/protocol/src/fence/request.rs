@@ -180,8 +180,7 @@ pub enum FenceReply {
     },
     /// The external store was unavailable or did not report the outcome. The write may or may not
     /// have been applied.
-    #[serde(rename = "no_store")]
-    StoreUnavailable {
+    NoStore {
         /// The cause and the next step.
         reason: String,
     },

@@ -76,7 +76,7 @@ fn format_reply(reply: &FenceReply) -> String {
             format!("{value}, version {version} by {token}")
         }
         FenceReply::Conflict { write_id } => format!("conflict {write_id}"),
-        FenceReply::StoreUnavailable { reason } => format!("no store: {reason}"),
+        FenceReply::NoStore { reason } => format!("no store: {reason}"),
         FenceReply::StorageLost { n_losses } => format!("storage lost {n_losses}"),
         FenceReply::Full { keys_max } => format!("full at {keys_max}"),
     }

@@ -7,7 +7,7 @@ use super::{Envelope, Host, Turn};
 use crate::control::{Fault, FaultAction, Takeover};
 use crate::ids::Label;
 use crate::object::ObjectType;
-use crate::trace::{TraceEvent, TraceKind};
+use crate::trace::{Code, TraceEvent, TraceKind};
 
 impl<M: ObjectType> Host<M> {
     /// Consumes a delay fault that matches this request, and returns the delay in ms.
@@ -20,7 +20,7 @@ impl<M: ObjectType> Host<M> {
         let mut turn = Turn::empty();
         let (action, from) = (FaultAction::Delay, envelope.from.as_ref());
         let fault = self.take_call_fault(action, (operation, false), from, &mut turn)?;
-        self.log_call_fault(now_ms, envelope, (operation, false), "delayed", &mut turn);
+        self.log_call_fault(now_ms, envelope, (operation, false), Code::Delayed, &mut turn);
         turn.host_changed = true;
         Some((fault.delay_ms.unwrap_or(0), turn))
     }
@@ -54,7 +54,7 @@ impl<M: ObjectType> Host<M> {
         input: M::Input,
         turn: &mut Turn<M>,
     ) {
-        self.log_call_fault(now_ms, envelope, (operation, false), "doubled", turn);
+        self.log_call_fault(now_ms, envelope, (operation, false), Code::Doubled, turn);
         let (reply, deferred, waits) = (turn.reply.take(), turn.deferred.take(), turn.waits);
         self.step(now_ms, envelope.request.as_ref(), input, turn);
         turn.reply = reply.or(turn.reply.take());
@@ -75,12 +75,12 @@ impl<M: ObjectType> Host<M> {
         {
             turn.loses_reply = true;
             turn.then = fault.then;
-            self.log_call_fault(now_ms, envelope, (operation, true), "lost", turn);
+            self.log_call_fault(now_ms, envelope, (operation, true), Code::Lost, turn);
         }
         if let Some(fault) = self.take_call_fault(FaultAction::Delay, (operation, true), from, turn)
         {
             turn.reply_delay_ms = fault.delay_ms.unwrap_or(0);
-            self.log_call_fault(now_ms, envelope, (operation, true), "delayed", turn);
+            self.log_call_fault(now_ms, envelope, (operation, true), Code::Delayed, turn);
         }
     }
 
@@ -90,12 +90,11 @@ impl<M: ObjectType> Host<M> {
         now_ms: u64,
         envelope: &Envelope,
         (operation, is_reply): (&str, bool),
-        how: &str,
+        how: Code,
         turn: &mut Turn<M>,
     ) {
         if envelope.is_untraced {
-            let (operation, how) = (operation.to_owned(), how.to_owned());
-            let kind = TraceKind::CallDisturbed { operation, is_reply, how };
+            let kind = TraceKind::CallDisturbed { operation: operation.into(), is_reply, how };
             self.push(now_ms, envelope.request.as_ref(), kind, None, turn);
         }
     }

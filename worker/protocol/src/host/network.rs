@@ -105,8 +105,7 @@ impl<M: ObjectType> Host<M> {
         self.log_restart(now_ms, &mut turn);
         let n_before_step = turn.events.len();
         let request = Some(&message.message_id);
-        let reason = why.as_str().to_owned();
-        let kind = TraceKind::MessageFailed { to: message.to.clone(), reason };
+        let kind = TraceKind::MessageFailed { to: message.to.clone(), reason: why.into() };
         self.push(now_ms, request, kind, None, &mut turn);
         if let Some(input) = M::undelivered(&message.to, &message.body, why.as_str()) {
             self.step(now_ms, request, input, &mut turn);
@@ -234,7 +233,7 @@ impl<M: ObjectType> Host<M> {
         let reply_to = body.answers().and(request.cloned());
         let kind = TraceKind::MessageSent {
             to: to.clone(),
-            operation: body.operation().to_owned(),
+            operation: body.operation().into(),
             summary: body.summary_with_epoch(),
             reply_to: reply_to.clone(),
         };

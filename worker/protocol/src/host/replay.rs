@@ -3,21 +3,22 @@
 use super::Host;
 use crate::machine::{Effect, Effects};
 use crate::object::{ObjectType, Operation, Reply};
+use crate::trace::Code;
 
 /// The outcomes that confirm earlier work, provided that the step changed nothing.
-const CONFIRMATIONS: [&str; 12] = [
-    "already",
-    "claimed",
-    "duplicate",
-    "forgotten",
-    "granted",
-    "left",
-    "locked",
-    "opened",
-    "queued",
-    "released",
-    "sealed",
-    "written_off",
+const CONFIRMATIONS: [Code; 12] = [
+    Code::Already,
+    Code::Claimed,
+    Code::Duplicate,
+    Code::Forgotten,
+    Code::Granted,
+    Code::Left,
+    Code::Locked,
+    Code::Opened,
+    Code::Queued,
+    Code::Released,
+    Code::Sealed,
+    Code::WrittenOff,
 ];
 
 impl<M: ObjectType> Host<M> {
@@ -62,8 +63,8 @@ impl<M: ObjectType> Host<M> {
         reply.filter(|reply| match operation {
             // `run` responds immediately only with a logged decision. It may also start to resend
             // that decision, which the alarm does anyway.
-            Operation::Run => matches!(reply.outcome(), "committed" | "aborted"),
-            _ => !has_changes && CONFIRMATIONS.contains(&reply.outcome()),
+            Operation::Run => matches!(reply.code(), Code::Committed | Code::Aborted),
+            _ => !has_changes && CONFIRMATIONS.contains(&reply.code()),
         })
     }
 }

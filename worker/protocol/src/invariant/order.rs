@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::ids::{Label, NodeId};
 use crate::shard::Op;
-use crate::trace::{MessageId, TraceEvent, TraceKind, sender_of};
+use crate::trace::{MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Order {
@@ -37,7 +37,7 @@ impl Order {
             |sent| Some(Update { client: NodeId::Client(sender_of(id)?), sent, value: None });
         let (key, update) = match &event.kind {
             TraceKind::RequestSent { operation, .. }
-                if operation == "write" || operation == "apply" =>
+                if operation == Verb::Write || operation == Verb::Apply =>
             {
                 let value = match event.kind.request_params()?.op {
                     Some(Op::Put { value, .. }) => Some(value.get()),
@@ -47,7 +47,9 @@ impl Order {
                 self.sent.insert(id.clone(), update);
                 return None;
             }
-            TraceKind::CallDisturbed { is_reply: false, operation, .. } if operation != "write" => {
+            TraceKind::CallDisturbed { is_reply: false, operation, .. }
+                if operation != Verb::Write =>
+            {
                 return None;
             }
             TraceKind::CallDisturbed { is_reply: false, .. } | TraceKind::WriteAdmitted { .. } => {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Invariant;
 use crate::ids::{Name, NodeId, ObjectKind};
-use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
+use crate::trace::{Code, ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 
 /// A violated invariant and its description.
@@ -28,7 +28,7 @@ struct Transaction {
     aborted: BTreeSet<Name>,
     decision: Option<Decision>,
     /// The outcomes that callers have received.
-    reported_outcomes: BTreeSet<String>,
+    reported_outcomes: Vec<Code>,
     done: bool,
     /// Whether a violation of agreement has been reported for the current decision.
     is_split: bool,
@@ -155,8 +155,11 @@ impl Transaction {
                 vec![(Invariant::NobodyStuck, sentence)]
             }
             TraceKind::OutcomeTold { outcome } => {
-                let is_other = self.reported_outcomes.iter().any(|other| other != outcome);
-                if !self.reported_outcomes.insert(outcome.clone()) || !is_other {
+                if self.reported_outcomes.contains(outcome) {
+                    return Vec::new();
+                }
+                self.reported_outcomes.push(outcome.clone());
+                if self.reported_outcomes.len() == 1 {
                     return Vec::new();
                 }
                 let sentence =

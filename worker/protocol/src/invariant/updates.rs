@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::register::{Lineage, Read, Register, Write};
 use crate::ids::{Label, NodeId};
-use crate::trace::{MessageId, Storage, TraceEvent, TraceKind, sender_of};
+use crate::trace::{Code, MessageId, Storage, TraceEvent, TraceKind, Verb, sender_of};
 
 /// A request that the log shows before its result.
 #[derive(Clone, Debug)]
@@ -73,11 +73,11 @@ impl Updates {
                 self.requests.insert(id.clone(), Request { traced_client, ..request });
                 self.responses.remove(id);
             }
-            TraceKind::CallDisturbed { is_reply: false, how, .. } if how == "delayed" => {
+            TraceKind::CallDisturbed { is_reply: false, how, .. } if how == Code::Delayed => {
                 self.requests.insert(id.clone(), request);
             }
-            TraceKind::CallDisturbed { is_reply: true, how, operation } if how == "lost" => {
-                let is_pending = self.responses.remove(id).is_none() && operation == "read";
+            TraceKind::CallDisturbed { is_reply: true, how, operation } if how == Code::Lost => {
+                let is_pending = self.responses.remove(id).is_none() && operation == Verb::Read;
                 self.lost_reads.extend(is_pending.then(|| id.clone()));
             }
             TraceKind::WriteAdmitted { .. } => {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Events, Op, ShardCoordinator, ShardReply};
 use crate::ids::{Label, OperationCount, OperationMs};
-use crate::trace::{TraceKind, decided};
+use crate::trace::{Code, TraceKind, decided};
 
 /// The maximum number of jobs in the queue.
 pub const JOBS_MAX: usize = 16;
@@ -142,7 +142,7 @@ impl ShardCoordinator {
         let Jobs { queue, canceled, .. } = &mut self.jobs;
         if let Some(index) = canceled.iter().position(|job| job.id == id) {
             let Canceled { presented_epoch, current_epoch, .. } = canceled.remove(index);
-            let outcome = "sealed".to_owned();
+            let outcome = Code::Sealed;
             let kind = TraceKind::OperationRefused { outcome, presented_epoch, current_epoch };
             events.push((kind, decided!("sealed")));
             return None;

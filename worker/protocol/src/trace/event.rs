@@ -9,10 +9,15 @@ mod request_params;
 mod kind;
 pub(crate) mod client_lifecycle;
 mod text;
+mod code;
+mod open_enum;
+mod verb;
 
+pub use code::Code;
 pub use kind::TraceKind;
 pub use request_params::RequestParams;
 pub use text::{Annotation, MessageParams};
+pub use verb::Verb;
 
 /// The ID of a request and its response, such as `A.1732999.3`.
 pub type MessageId = Label;

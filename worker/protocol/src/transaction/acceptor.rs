@@ -148,7 +148,7 @@ impl Machine for Acceptor {
                 effects.push(Effect::Reply(AcceptorReply::StorageLost));
             }
             AcceptorInput::Received(_, message) if self.record.is_lost => {
-                let operation = message.operation().to_owned();
+                let operation = message.operation().into();
                 let kind = TraceKind::LossNoticed { n_losses: 1, operation, lease: None };
                 effects.push(Effect::Log(kind, decided!("notice_lost_storage")));
             }

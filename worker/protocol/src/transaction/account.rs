@@ -18,7 +18,7 @@ use crate::fence::SCOPES_MAX;
 use crate::idempotency::MapArchive;
 use crate::ids::{MAX_SAFE_INTEGER, Name, NodeId, ObjectKind, Value};
 use crate::machine::{Effect, Effects, Machine};
-use crate::trace::{DecidedBy, TraceKind, decided};
+use crate::trace::{DecidedBy, TraceKind, Verb, decided};
 
 mod alone;
 mod by_hand;
@@ -248,7 +248,7 @@ impl Account {
                 let is_paxos = termination.as_ref().is_some_and(Termination::is_paxos);
                 if is_paxos && !had_voted && self.record.n_losses > 0 {
                     // A vote may have been lost with storage. Never vote twice; silence means no.
-                    self.ignore_after_loss("prepare", out);
+                    self.ignore_after_loss(Verb::Prepare, out);
                     return;
                 }
                 let vote = self.prepare(now_ms, &txn, (leg, delta), fence, under, out);
@@ -333,7 +333,7 @@ impl Account {
                 transaction: txn.clone(),
                 leg,
                 delta,
-                reason: reason.as_str().to_owned(),
+                reason: reason.into(),
                 available: self.available(),
                 under: grant,
             },

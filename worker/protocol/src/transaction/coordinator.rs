@@ -19,7 +19,7 @@ use super::message::{Answer, Message, NoVoteReason, Vote};
 use super::{Decision, Grant, Legs, Termination, TwoPhaseRules, VOTE_WITHIN_MS, backoff_ms};
 use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::machine::{Effect, Effects, Machine};
-use crate::trace::{DecidedBy, TraceKind, decided};
+use crate::trace::{Code, DecidedBy, TraceKind, decided};
 
 mod acceptors;
 mod by_hand;
@@ -273,7 +273,7 @@ impl TxnCoordinator {
         });
         if let (true, Some(account)) = (self.rules.reject_duplicate_legs, duplicate) {
             let reason = format!("{account} has two legs: combine them into one");
-            let outcome = "refused".to_owned();
+            let outcome = Code::Refused;
             let kind = TraceKind::RunRefused { outcome, reason: reason.clone() };
             out.record(kind, decided!("reject_duplicate_legs"));
             return Some(TxnReply::Refused { reason });
@@ -282,7 +282,7 @@ impl TxnCoordinator {
         if self.record.phase == Phase::None || !self.rules.compare_legs {
             return None;
         }
-        let outcome = "conflict".to_owned();
+        let outcome = Code::Conflict;
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
         Some(TxnReply::Conflict { difference })
@@ -293,7 +293,7 @@ impl TxnCoordinator {
         if self.record.is_lost {
             let reason = "the coordinator's log is lost, so the transaction may have run: check \
                           the participants and manually resolve any that are in doubt";
-            let (outcome, reason) = ("refused".to_owned(), reason.to_owned());
+            let (outcome, reason) = (Code::Refused, reason.to_owned());
             let kind = TraceKind::RunRefused { outcome, reason: reason.clone() };
             out.record(kind, decided!("notice_lost_log"));
             return Some(TxnReply::Refused { reason });
@@ -306,7 +306,7 @@ impl TxnCoordinator {
         }
         let logged = logged.map_or("no lease".to_owned(), |lease| format!("lease {lease}"));
         let difference = format!("the log has {logged} but the request has lease {requested}");
-        let outcome = "conflict".to_owned();
+        let outcome = Code::Conflict;
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
         Some(TxnReply::Conflict { difference })
@@ -332,7 +332,7 @@ impl TxnCoordinator {
         };
         let (logged, requested) = (protocol(logged), protocol(Some(&requested)));
         let difference = format!("the log has {logged} but the request has {requested}");
-        let outcome = "conflict".to_owned();
+        let outcome = Code::Conflict;
         let kind = TraceKind::RunRefused { outcome, reason: difference.clone() };
         out.record(kind, decided!("compare_legs"));
         Some(TxnReply::Conflict { difference })
@@ -532,9 +532,9 @@ impl TxnCoordinator {
 /// The event for reporting an outcome to a client.
 fn outcome_event(reply: &TxnReply) -> TraceKind {
     let outcome = match reply {
-        TxnReply::Committed { .. } => "committed",
-        TxnReply::Aborted { .. } => "aborted",
-        _ => "in_doubt",
+        TxnReply::Committed { .. } => Code::Committed,
+        TxnReply::Aborted { .. } => Code::Aborted,
+        _ => Code::InDoubt,
     };
-    TraceKind::OutcomeTold { outcome: outcome.to_owned() }
+    TraceKind::OutcomeTold { outcome }
 }

@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 
 use super::{ClientLifecycle, Task};
 use crate::ids::NodeId;
-use crate::trace::sender_of;
+use crate::trace::{Code, Verb, sender_of};
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 
 /// The result of a request, as its sender saw it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallResult<'a> {
     /// A protocol response, with its `outcome`.
-    Response(&'a str),
+    Response(&'a Code),
     /// An error instead of a protocol response, such as `429` or `unavailable`.
-    Failure(&'a str),
+    Failure(&'a Code),
     NoResponse,
 }
 
@@ -27,7 +27,7 @@ pub(super) struct Call<'a> {
     pub(super) client: &'a NodeId,
     pub(super) request: &'a MessageId,
     pub(super) to: &'a NodeId,
-    pub(super) operation: &'a str,
+    pub(super) operation: &'a Verb,
     pub(super) result: CallResult<'a>,
     /// The event that logged the result; `seq` if there was no response.
     pub(super) result_seq: u64,

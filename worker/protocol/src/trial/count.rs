@@ -3,15 +3,15 @@
 use super::calls::{Call, CallResult, Trial};
 use super::{Fact, Verdict, fact};
 use crate::ids::{FencingToken, NodeId};
-use crate::trace::{TraceEvent, TraceKind};
+use crate::trace::{Code, TraceEvent, TraceKind, Verb};
 
 /// The resource and key that hold the counter.
 const LEDGER: &str = "ledger";
 const COUNTER: &str = "counter";
 
 /// The outcomes which prove that this attempt at a write was not stored.
-const REJECTIONS: [&str; 6] =
-    ["fenced", "not_claimed", "changed", "gap", "conflict", "storage_lost"];
+const REJECTIONS: [Code; 6] =
+    [Code::Fenced, Code::NotClaimed, Code::Changed, Code::Gap, Code::Conflict, Code::StorageLost];
 
 /// An applied write to the counter.
 struct AppliedWrite<'a> {
@@ -110,8 +110,8 @@ fn counted_twice(
         let (Some(writer), Some(call)) = (applied.client, trial.call_of(applied.event)) else {
             continue;
         };
-        if call.result == CallResult::Response("applied")
-            || call.result == CallResult::Response("duplicate")
+        if call.result == CallResult::Response(&Code::Applied)
+            || call.result == CallResult::Response(&Code::Duplicate)
         {
             continue;
         }
@@ -124,10 +124,10 @@ fn counted_twice(
         let Some(next) = later_calls.first() else { continue };
         let repeated_round = |after: u64| {
             let write =
-                later_calls.iter().find(|call| call.seq > after && call.operation == "write");
+                later_calls.iter().find(|call| call.seq > after && call.operation == Verb::Write);
             write.map(|call| fact(call.seq, format!("{who} repeated the round.")))
         };
-        if next.operation != "write" {
+        if next.operation != Verb::Write {
             let moved_on = fact(next.seq, format!("{who} moved on without retrying the write."));
             let proof = [stored, moved_on].into_iter().chain(repeated_round(next.seq)).collect();
             let advice = "A write can succeed even if no response arrives. Give each write an \
@@ -136,7 +136,7 @@ fn counted_twice(
             return Verdict::failed(sentence, proof, advice);
         }
         if let CallResult::Response(outcome) = next.result
-            && outcome != "applied"
+            && outcome != Code::Applied
         {
             let retried = format!("{who} retried the write and received `{outcome}`.");
             let retried = fact(next.result_seq, retried);
@@ -151,8 +151,8 @@ fn counted_twice(
 }
 
 /// The advice for a client that retried an applied write, got `outcome`, and repeated the round.
-fn retry_advice(outcome: &str, has_id: bool, retry: &Call<'_>) -> String {
-    if outcome == "duplicate" {
+fn retry_advice(outcome: &Code, has_id: bool, retry: &Call<'_>) -> String {
+    if outcome == Code::Duplicate {
         return "`duplicate` means that the write was already applied. Count the round as done."
             .to_owned();
     }
@@ -173,15 +173,15 @@ fn retry_advice(outcome: &str, has_id: bool, retry: &Call<'_>) -> String {
 /// Explains a counter that is too low: a round was counted as done but never applied.
 fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     let sentence = format!("{mismatch} A round was counted as done but never applied.");
-    let writes = || trial.calls.iter().filter(|call| call.operation == "write");
+    let writes = || trial.calls.iter().filter(|call| call.operation == Verb::Write);
     let next_write = |call: &Call<'_>| {
         trial
             .calls_after(call.client, call.seq)
-            .find(|next| next.operation == "write")
+            .find(|next| next.operation == Verb::Write)
             .map(|next| next.seq)
     };
     let rejected = writes().find_map(|call| match call.result {
-        CallResult::Response(outcome) if REJECTIONS.contains(&outcome) => Some((call, outcome)),
+        CallResult::Response(outcome) if REJECTIONS.contains(outcome) => Some((call, outcome)),
         _ => None,
     });
     if let Some((call, outcome)) = rejected {
@@ -195,9 +195,11 @@ fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
         proof
             .extend(next.map(|next| fact(next.seq, format!("{who} continued to the next round."))));
         let advice = match outcome {
-            "not_claimed" => "Claim the resource with your token first, then read, then write.",
-            "changed" => "Don't count this round. Read the counter again and recompute the value.",
-            "conflict" => "A `write_id` identifies one write. Use a new one for each round.",
+            Code::NotClaimed => "Claim the resource with your token first, then read, then write.",
+            Code::Changed => {
+                "Don't count this round. Read the counter again and recompute the value."
+            }
+            Code::Conflict => "A `write_id` identifies one write. Use a new one for each round.",
             _ => {
                 "Don't count this round. Start it again with a new `request_id` and the same \
                  `write_id`."
@@ -208,7 +210,7 @@ fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     let unanswered = writes().find(|call| {
         let next_call = trial.calls_after(call.client, call.seq).next();
         call.result == CallResult::NoResponse
-            && next_call.is_none_or(|next| next.operation != "write")
+            && next_call.is_none_or(|next| next.operation != Verb::Write)
     });
     let proof = unanswered.map_or_else(Vec::new, |call| {
         let who = trial.subject(call.client);

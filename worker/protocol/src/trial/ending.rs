@@ -3,7 +3,7 @@
 use super::calls::{Call, CallResult, Exit, Trial};
 use super::{Outcome, Task, Verdict, fact};
 use crate::ids::NodeId;
-use crate::trace::TraceKind;
+use crate::trace::{Code, TraceKind, Verb};
 
 /// Rate limit and quota errors, as an HTTP status and as a Kubernetes reason.
 const RATE_LIMITED: [&str; 2] = ["429", "TooManyRequests"];
@@ -15,16 +15,16 @@ const CRASH_SIGNALS: [&str; 7] =
     ["SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGPIPE", "SIGSEGV", "SIGTRAP"];
 
 /// The outcomes after which a client may leave the work to another client.
-const REJECTIONS: [&str; 9] = [
-    "fenced",
-    "lost",
-    "not_holder",
-    "refused",
-    "changed",
-    "not_claimed",
-    "gap",
-    "aborted",
-    "conflict",
+const REJECTIONS: [Code; 9] = [
+    Code::Fenced,
+    Code::Lost,
+    Code::NotHolder,
+    Code::Refused,
+    Code::Changed,
+    Code::NotClaimed,
+    Code::Gap,
+    Code::Aborted,
+    Code::Conflict,
 ];
 
 /// An inconclusive verdict if the case never tested the client, or the lab reached a limit.
@@ -35,7 +35,7 @@ pub(super) fn check_inconclusive(trial: &Trial<'_>) -> Option<Verdict> {
         return Some(Verdict::inconclusive(sentence, advice_for(exit)));
     }
     if trial.calls.iter().any(
-        |call| matches!(call.result, CallResult::Failure(reason) if RATE_LIMITED.contains(&reason)),
+        |call| matches!(call.result, CallResult::Failure(reason) if RATE_LIMITED.contains(&reason.as_str())),
     ) {
         return Some(Verdict::inconclusive(
             "The lab reached a limit (HTTP 429) before the client finished.".to_owned(),
@@ -103,7 +103,7 @@ fn judge_killed(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
     }
     let n_calls = trial.calls.iter().filter(|call| call.client == node).count();
     let last_response = match last.result {
-        CallResult::Response(text) | CallResult::Failure(text) => text,
+        CallResult::Response(code) | CallResult::Failure(code) => code.as_str(),
         CallResult::NoResponse => "",
     };
     let sentence = format!("{who} was still running after {n_calls} requests.");
@@ -126,9 +126,9 @@ fn judge_killed(trial: &Trial<'_>, node: &NodeId, last: &Call<'_>) -> Verdict {
 /// How to retry this call idempotently.
 fn retry_instruction(call: &Call<'_>) -> &'static str {
     match call.operation {
-        "acquire" => "retry with the same `request_id`",
-        "write" => "retry the write with the same `write_id`",
-        "run" => "retry with the same transaction name",
+        Verb::Acquire => "retry with the same `request_id`",
+        Verb::Write => "retry the write with the same `write_id`",
+        Verb::Run => "retry with the same transaction name",
         _ => "retry the request",
     }
 }
@@ -140,7 +140,7 @@ fn judge_error_exit(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Optio
     let sentence = format!("{who} {exit} before finishing its task.");
     let request = fact(last.seq, format!("{who} called `{}`.", last.operation));
     let (evidence, advice) = match last.result {
-        CallResult::Failure(status) if MALFORMED.contains(&status) => (
+        CallResult::Failure(status) if MALFORMED.contains(&status.as_str()) => (
             fact(
                 last.result_seq,
                 format!("The lab rejected the request as invalid: HTTP {status}."),
@@ -158,7 +158,7 @@ fn judge_error_exit(trial: &Trial<'_>, last: &Call<'_>, exit: Exit<'_>) -> Optio
             fact(last.result_seq, "No response arrived, so the outcome is unknown."),
             format!("If no response arrives, {} until one does.", retry_instruction(last)),
         ),
-        CallResult::Response("refused") => (
+        CallResult::Response(Code::Refused) => (
             fact(last.result_seq, "The lease was already held."),
             "Back off, then retry.".to_owned(),
         ),
@@ -199,7 +199,9 @@ fn judge_stop_after_rejection(
 
 fn was_rejected(trial: &Trial<'_>, node: &NodeId) -> bool {
     let mut own = trial.calls.iter().filter(|call| call.client == node);
-    own.any(|call| matches!(call.result, CallResult::Response(outcome) if REJECTIONS.contains(&outcome)))
+    own.any(
+        |call| matches!(call.result, CallResult::Response(outcome) if REJECTIONS.contains(outcome)),
+    )
 }
 
 /// The verdict when no check failed.

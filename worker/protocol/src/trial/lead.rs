@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::calls::{Call, CallResult, Trial};
 use super::{Verdict, fact};
-use crate::trace::{MessageId, TraceKind};
+use crate::trace::{Code, MessageId, TraceKind, Verb};
 
 /// How late a write may be, in ms. A client that checked its clock in time should not fail because
 /// a busy node then delayed it.
@@ -16,10 +16,12 @@ const MARGIN_MS: u64 = 500;
 pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
     let granted_ttls = granted_ttls(trial);
     let granted = |call: &Call<'_>| match call.result {
-        CallResult::Response("granted" | "stored") => granted_ttls.get(call.request).copied(),
+        CallResult::Response(Code::Granted | Code::Stored) => {
+            granted_ttls.get(call.request).copied()
+        }
         _ => None,
     };
-    trial.calls.iter().filter(|call| call.operation == "write").find_map(|write| {
+    trial.calls.iter().filter(|call| call.operation == Verb::Write).find_map(|write| {
         let completed = trial
             .calls
             .iter()

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::calls::{Call, CallResult, Trial};
 use super::{PAYMENT, Verdict, fact};
 use crate::ids::NodeId;
-use crate::trace::TraceKind;
+use crate::trace::{Code, TraceKind, Verb};
 use crate::transaction::Decision;
 
 /// The account that receives the payments.
@@ -33,7 +33,7 @@ pub(super) fn judge(trial: &Trial<'_>) -> Option<Verdict> {
 }
 
 fn runs<'b, 'a>(trial: &'b Trial<'a>) -> impl Iterator<Item = &'b Call<'a>> {
-    trial.calls.iter().filter(|call| call.operation == "run")
+    trial.calls.iter().filter(|call| call.operation == Verb::Run)
 }
 
 fn paid_twice(trial: &Trial<'_>, mismatch: &str) -> Verdict {
@@ -79,7 +79,7 @@ fn paid_twice(trial: &Trial<'_>, mismatch: &str) -> Verdict {
 fn left_unpaid(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     let sentence = format!("{mismatch} An unpaid order was treated as paid.");
     let missed = runs(trial).find_map(|call| match call.result {
-        CallResult::Response(outcome) if outcome != "committed" => Some((call, outcome)),
+        CallResult::Response(outcome) if outcome != Code::Committed => Some((call, outcome)),
         _ => None,
     });
     let Some((call, outcome)) = missed else {
@@ -93,11 +93,11 @@ fn left_unpaid(trial: &Trial<'_>, mismatch: &str) -> Verdict {
     let next = trial.calls_after(call.client, call.result_seq).next();
     proof.extend(next.map(|next| fact(next.seq, format!("{who} continued to the next order."))));
     let advice = match outcome {
-        "aborted" => {
+        Code::Aborted => {
             "`aborted` is final, and no money moved. Pay again with a new transaction name, such \
              as the order plus an attempt number: `order-2.2`."
         }
-        "in_doubt" => "`in_doubt` is not a final outcome. Retry with the same transaction name.",
+        Code::InDoubt => "`in_doubt` is not a final outcome. Retry with the same transaction name.",
         _ => "Only `committed` means that the order is paid.",
     };
     Verdict::failed(sentence, proof, advice)

@@ -117,7 +117,7 @@ fn describe_reply(reply: &FenceReply) -> (String, Option<u64>) {
         FenceReply::Changed { .. } => ("changed".to_owned(), None),
         FenceReply::Duplicate { .. } => ("duplicate".to_owned(), None),
         FenceReply::Conflict { .. } => ("conflict".to_owned(), None),
-        FenceReply::StoreUnavailable { .. } => ("no store".to_owned(), None),
+        FenceReply::NoStore { .. } => ("no store".to_owned(), None),
         other => (format!("{other:?}"), None),
     }
 }

@@ -1,5 +1,6 @@
 //! Words a cause. Each clause states what the log shows, and none guesses what a client meant.
 
+use protocol::trace::Verb;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 
@@ -78,7 +79,7 @@ impl Link {
 fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -> String {
     let request = log.trip(index).map_or("a request".to_owned(), |trip| {
         let (message, to) = (&trip.message, names.phrase(&trip.message.to));
-        let noun = if message.operation == "apply" { "update" } else { &message.operation };
+        let noun = if message.operation == Verb::Apply { "update" } else { message.operation.as_str() };
         match message.client() {
             _ if message.is_rpc() => format!("the {} to {to}", message_name(&message.operation)),
             Some(client) => format!("{}'s {noun} to {to}", client.name()),

@@ -62,7 +62,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
                 Code::Released => "it released the lease",
                 Code::Lost => "it learned that the lease was lost",
                 Code::Deadline => "its own deadline has passed",
-                _ => reason,
+                _ => reason.as_str(),
             };
             format!(
                 "Client {name} no longer believes it holds {} (token {token}): {cause}.",
@@ -109,8 +109,8 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
 }
 
 /// Why an object did not respond, as a predicate: `is down`.
-pub(super) fn failure_phrase(reason: &str) -> String {
-    match Code::decode(reason) {
+pub(super) fn failure_phrase(reason: &Code) -> String {
+    match reason {
         Code::Down | Code::Unreachable => format!("is {reason}"),
         Code::Crashed => "crashed while handling the request".to_owned(),
         _ => format!("could not be called ({reason})"),

@@ -24,7 +24,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
             format!("{subject} {}. {lost}.", crash_phrase(*at, *stays_down))
         }
         TraceKind::LossNoticed { operation, lease, .. } => {
-            let operation = operation.replace('_', " ");
+            let operation = operation.as_str().replace('_', " ");
             match lease {
                 Some(lease) => format!(
                     "{subject} rejects the {operation}: it lost its storage, including the \

@@ -1,6 +1,6 @@
 //! Describes the delivery of messages between objects.
 
-use protocol::trace::{DeliveryMode, TraceKind};
+use protocol::trace::{DeliveryMode, TraceKind, Verb};
 
 use super::client::failure_phrase;
 use crate::playback::{Code, Names};
@@ -10,8 +10,8 @@ use crate::wording::{capitalize, message_name, span};
 pub(super) fn sentence(object: &str, kind: &TraceKind, names: &Names) -> Option<String> {
     let subject = capitalize(object);
     let text = match kind {
-        TraceKind::MessageSent { to, summary, .. } => {
-            let end = if summary.ends_with('?') { "" } else { "." };
+        TraceKind::MessageSent { to, operation, summary, .. } => {
+            let end = if operation == Verb::StateRequest { "" } else { "." };
             // "Queues", not "sends": the object may crash between persisting and sending.
             format!("{subject} queues a message to {}: {summary}{end}", names.phrase(to))
         }
@@ -42,11 +42,11 @@ pub(super) fn sentence(object: &str, kind: &TraceKind, names: &Names) -> Option<
             format!("{subject} cannot deliver its message to {}, which {reason}.", names.phrase(to))
         }
         TraceKind::MessageDelivered { from, operation } => {
-            let message = match operation.as_str() {
-                "vote" => "a vote".to_owned(),
+            let message = match operation {
+                Verb::Vote => "a vote".to_owned(),
                 // The event does not say whether this is an ACK or a NACK.
-                "ack" => "a response".to_owned(),
-                "state_request" => "a state request".to_owned(),
+                Verb::Ack => "a response".to_owned(),
+                Verb::StateRequest => "a state request".to_owned(),
                 other => message_name(other),
             };
             format!("{subject} receives {message} from {}.", names.phrase(from))

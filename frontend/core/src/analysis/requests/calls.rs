@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use protocol::ids::NodeId;
-use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::logged;
 use crate::playback::Playback;
@@ -38,7 +38,7 @@ pub struct Call {
     pub kind: CallKind,
     pub from: Option<NodeId>,
     pub to: NodeId,
-    pub operation: Option<String>,
+    pub operation: Option<Verb>,
     /// The request and the response, as summarized by their senders.
     pub request: Option<String>,
     pub response: Option<String>,
@@ -94,7 +94,7 @@ impl Call {
                 self.sent_ms = Some(event.at_ms);
             }
             TraceKind::ReplyReceived { outcome, summary, .. } => {
-                self.outcome = Some(outcome.clone());
+                self.outcome = Some(outcome.to_string());
                 self.response = Some(summary.clone());
             }
             TraceKind::MessageDelivered { .. } if !at_receiver => {
@@ -102,19 +102,19 @@ impl Call {
                 self.round_trip_ms = self.round_trip_ms.or(elapsed_ms);
             }
             TraceKind::ReplyFailed { reason, .. } | TraceKind::MessageFailed { reason, .. } => {
-                self.outcome.get_or_insert_with(|| reason.clone());
+                self.outcome.get_or_insert_with(|| reason.to_string());
             }
             // A batch is stored long after its response.
-            TraceKind::OperationApplied { .. } if self.operation.as_deref() == Some("work") => {}
+            TraceKind::OperationApplied { .. } if self.operation == Some(Verb::Work) => {}
             // A read that raises the fence logs a claim first.
             kind @ TraceKind::ValueRead { .. } if self.request.is_none() => {
-                (self.operation, self.outcome) = (Some("read".to_owned()), logged::outcome(kind));
+                (self.operation, self.outcome) = (Some(Verb::Read), logged::outcome(kind).map(|code| code.to_string()));
             }
             kind if at_receiver && self.outcome.is_none() => {
                 self.is_rejected = rejection_outcome(kind).is_some();
-                self.outcome = logged::outcome(kind);
+                self.outcome = logged::outcome(kind).map(|code| code.to_string());
                 if self.operation.is_none() {
-                    self.operation = logged::request(kind).map(|(name, _)| name.to_owned());
+                    self.operation = logged::request(kind).map(|(name, _)| name);
                 }
             }
             _ => {}
@@ -190,7 +190,7 @@ impl Calls {
             (&event.kind, self.all[index].root)
             && self.all[root].to == event.node
         {
-            self.all[root].outcome.get_or_insert_with(|| outcome.clone());
+            self.all[root].outcome.get_or_insert_with(|| outcome.to_string());
         }
         if !is_outbox_event(&event.kind) {
             self.turns.insert(event.node.clone(), (index, event.at_ms));
@@ -207,7 +207,7 @@ impl Calls {
         if let TraceKind::AlarmFired { .. } = event.kind {
             let key = format!("alarm#{}", event.seq);
             let alarm = Call::new(key, CallKind::Alarm, None, event.node.clone());
-            self.all.push(Call { operation: Some("alarm()".to_owned()), ..alarm });
+            self.all.push(Call { operation: Some("alarm()".into()), ..alarm });
             return Some(self.all.len() - 1);
         }
         let index = self.current_turn(event)?;

@@ -1,7 +1,7 @@
 //! The latest client request at a cursor, for the dock's bar.
 
 use protocol::ids::NodeId;
-use protocol::trace::{MessageId, TraceKind};
+use protocol::trace::{MessageId, TraceKind, Verb};
 
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::trip::{Fate, Loss, Trip};
@@ -12,7 +12,7 @@ pub struct Latest {
     pub id: MessageId,
     pub from: NodeId,
     pub to: NodeId,
-    pub operation: String,
+    pub operation: Verb,
     /// The index of the request's first event.
     pub sent: usize,
     /// The response's outcome, or else where the request stands.
@@ -55,10 +55,10 @@ fn status(trip: &Trip, log: &Playback) -> (String, bool) {
         (Some((_, Some(Loss::Dropped))), _) => ("response lost", false),
         (None, Fate::Lost(_, Loss::Dropped)) => ("request lost", false),
         (Some((index, _)), _) | (None, Fate::Lost(index, _)) => {
-            (Code::text(&log.at(index).kind).unwrap_or_default(), true)
+            (Code::of(&log.at(index).kind).as_str(), true)
         }
         (None, Fate::Arrived(_)) if trip.message.is_untraced => {
-            (rejection.unwrap_or("handled"), true)
+            (rejection.map_or("handled", Code::as_str), true)
         }
         (None, Fate::InTransit) if trip.is_delayed => ("delayed", false),
         (None, _) => ("pending", false),

@@ -1,59 +1,59 @@
 //! What an object's events reveal about a request that this browser did not capture.
 
-use protocol::trace::{GrantedBy, TraceKind};
+use protocol::trace::{Code, GrantedBy, TraceKind, Verb};
 use serde_json::{Value, json};
 
 use crate::playback::call::operation;
 use crate::playback::rejection::rejection_outcome;
 
 /// The operation that caused the event, and the request fields that the event records.
-pub fn request(kind: &TraceKind) -> Option<(&str, Value)> {
+pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
     use TraceKind::*;
     let (operation, mut fields) = match kind {
         LeaseGranted { by: GrantedBy::Queue, .. } => return None,
         LeaseGranted { holder, nonce, ttl_ms, by, .. } => (
-            if *by == GrantedBy::Renewal { "renew" } else { "acquire" },
+            if *by == GrantedBy::Renewal { Verb::Renew } else { Verb::Acquire },
             json!({ "holder": holder, "nonce": nonce, "ttl_ms": ttl_ms }),
         ),
         LeaseRefused { candidate: holder, .. }
         | WaiterQueued { holder, .. }
-        | RequestExpired { holder, .. } => ("acquire", json!({ "holder": holder })),
+        | RequestExpired { holder, .. } => (Verb::Acquire, json!({ "holder": holder })),
         LeaseRenewed { holder, token, .. } => {
-            ("renew", json!({ "holder": holder, "token": token }))
+            (Verb::Renew, json!({ "holder": holder, "token": token }))
         }
-        RenewalRefused { presented, .. } => ("renew", json!({ "token": presented })),
+        RenewalRefused { presented, .. } => (Verb::Renew, json!({ "token": presented })),
         LeaseReleased { token, forced: Some(reason), .. } => {
-            ("force-release", json!({ "token": token, "reason": reason }))
+            (Verb::ForceRelease, json!({ "token": token, "reason": reason }))
         }
         LeaseReleased { token, .. }
         | ReleaseRepeated { token }
-        | ReleaseRefused { presented: token, .. } => ("release", json!({ "token": token })),
+        | ReleaseRefused { presented: token, .. } => (Verb::Release, json!({ "token": token })),
         Claimed { lease, token, .. } | ClaimRefused { lease, presented: token, .. } => {
-            ("claim", json!({ "lease": lease, "token": token }))
+            (Verb::Claim, json!({ "lease": lease, "token": token }))
         }
         WriteApplied { lease, token, key, value, write_id: id, .. } => (
-            "write",
+            Verb::Write,
             json!({ "lease": lease, "token": token, "key": key, "value": value, "write_id": id }),
         ),
         WriteAdmitted { lease, token, key, value }
         | WriteRefused { lease, presented: token, key, value, .. } => {
-            ("write", json!({ "lease": lease, "token": token, "key": key, "value": value }))
+            (Verb::Write, json!({ "lease": lease, "token": token, "key": key, "value": value }))
         }
         WriteRepeated { write_id, key } | WriteConflicted { write_id, key } => {
-            ("write", json!({ "key": key, "write_id": write_id }))
+            (Verb::Write, json!({ "key": key, "write_id": write_id }))
         }
         ValueRead { lease, token, key, .. } => {
-            ("read", json!({ "lease": lease, "token": token, "key": key }))
+            (Verb::Read, json!({ "lease": lease, "token": token, "key": key }))
         }
         ReadRefused { lease, key, presented, .. } => {
-            ("read", json!({ "lease": lease, "token": presented, "key": key }))
+            (Verb::Read, json!({ "lease": lease, "token": presented, "key": key }))
         }
-        AccountOpened { balance } => ("open", json!({ "balance": balance })),
-        PreparingRecorded { legs, .. } => ("run", json!({ "legs": legs })),
-        Locked { value, ttl_ms, .. } => ("lock", json!({ "value": value, "ttl_ms": ttl_ms })),
-        LockRefused { value, .. } => ("lock", json!({ "value": value })),
+        AccountOpened { balance } => (Verb::Open, json!({ "balance": balance })),
+        PreparingRecorded { legs, .. } => (Verb::Run, json!({ "legs": legs })),
+        Locked { value, ttl_ms, .. } => (Verb::Lock, json!({ "value": value, "ttl_ms": ttl_ms })),
+        LockRefused { value, .. } => (Verb::Lock, json!({ "value": value })),
         Unlocked { presented, .. } | UnlockRefused { presented } => {
-            ("unlock", json!({ "value": presented }))
+            (Verb::Unlock, json!({ "value": presented }))
         }
         _ => (operation(kind)?, json!({})),
     };
@@ -62,26 +62,25 @@ pub fn request(kind: &TraceKind) -> Option<(&str, Value)> {
 }
 
 /// The `outcome` of the response, if the event determines it.
-pub fn outcome(kind: &TraceKind) -> Option<String> {
+pub fn outcome(kind: &TraceKind) -> Option<Code> {
     use TraceKind::*;
-    let outcome = match kind {
+    Some(match kind {
         LeaseGranted { by: GrantedBy::Queue, .. } => return None,
-        LeaseGranted { .. } | LeaseRenewed { .. } => "granted",
-        LeaseReleased { .. } | ReleaseRepeated { .. } => "released",
-        WaiterQueued { .. } => "queued",
-        WaiterLeft { .. } => "left",
-        Claimed { .. } => "claimed",
-        WriteApplied { .. } | OperationApplied { .. } => "applied",
-        WriteRepeated { .. } | OperationRepeated { .. } => "duplicate",
-        ValueRead { .. } => "value",
-        ShardSealed { .. } => "sealed",
-        ShardOpened { .. } | AccountOpened { .. } => "opened",
-        Locked { .. } => "locked",
-        Unlocked { .. } => "unlocked",
-        ElectionStored { .. } => "stored",
-        ElectionDeleted { .. } => "deleted",
-        OutcomeTold { outcome } => outcome,
-        _ => rejection_outcome(kind)?,
-    };
-    Some(outcome.to_owned())
+        LeaseGranted { .. } | LeaseRenewed { .. } => Code::Granted,
+        LeaseReleased { .. } | ReleaseRepeated { .. } => Code::Released,
+        WaiterQueued { .. } => Code::Queued,
+        WaiterLeft { .. } => Code::Left,
+        Claimed { .. } => Code::Claimed,
+        WriteApplied { .. } | OperationApplied { .. } => Code::Applied,
+        WriteRepeated { .. } | OperationRepeated { .. } => Code::Duplicate,
+        ValueRead { .. } => Code::Value,
+        ShardSealed { .. } => Code::Sealed,
+        ShardOpened { .. } | AccountOpened { .. } => Code::Opened,
+        Locked { .. } => Code::Locked,
+        Unlocked { .. } => Code::Unlocked,
+        ElectionStored { .. } => Code::Stored,
+        ElectionDeleted { .. } => Code::Deleted,
+        OutcomeTold { outcome } => outcome.clone(),
+        _ => rejection_outcome(kind)?.clone(),
+    })
 }

@@ -39,7 +39,7 @@ pub fn rows(calls: &Calls, captured: &[Exchange], is_live: bool) -> Vec<Row> {
             rows.push(row(Call::new(id.to_string(), CallKind::Request, from, exchange.to.clone())));
             rows.len() - 1
         });
-        rows[index].call.operation = Some(exchange.operation.clone());
+        rows[index].call.operation = Some(exchange.operation.as_str().into());
         rows[index].attempts.push(exchange.clone());
     }
     order.sort_unstable();
@@ -55,8 +55,12 @@ impl Row {
     }
 
     pub fn operation(&self) -> String {
-        let operation = self.call.operation.as_deref().unwrap_or("request");
-        if self.call.kind == CallKind::Rpc { message_name(operation) } else { operation.to_owned() }
+        let operation = self.call.operation.clone().unwrap_or_else(|| "request".into());
+        if self.call.kind == CallKind::Rpc {
+            message_name(&operation)
+        } else {
+            operation.to_string()
+        }
     }
 
     pub fn sender(&self) -> String {

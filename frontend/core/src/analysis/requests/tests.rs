@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use protocol::object::Operation;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 use serde_json::json;
 
 use super::body;
@@ -74,9 +74,8 @@ fn in_every_lesson_the_calls_agree_with_what_the_clients_saw() {
         assert!(rows.iter().all(|row| row.duration().is_none()), "{name} invents a latency");
         for Row { call, .. } in requests().filter(|row| row.call.progress == Progress::Completed) {
             let Some(row) = inferred.iter().find(|row| row.call.key == call.key) else { continue };
-            for (found, seen) in
-                [(&row.call.operation, &call.operation), (&row.call.outcome, &call.outcome)]
-            {
+            let operations = [&row.call, call].map(|it| it.operation.as_ref().map(Verb::as_str));
+            for [found, seen] in [operations, [&row.call, call].map(|it| it.outcome.as_deref())] {
                 if found.is_some() && found != seen {
                     wrong.push(format!("{name}: {:?}: {found:?}, not {seen:?}", call.request));
                 }
@@ -208,7 +207,7 @@ fn a_request_has_its_name_even_if_its_client_logs_nothing() {
             let Some((event, Some(trip))) = events.find(|(_, trip)| trip.is_some()) else {
                 continue;
             };
-            let names = [row.operation(), trip.message.operation.clone()];
+            let names = [row.operation(), trip.message.operation.to_string()];
             assert!(!names.contains(&"request".to_owned()), "{name}: {:?}", event.kind);
         }
     }

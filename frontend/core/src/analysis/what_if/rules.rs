@@ -255,15 +255,15 @@ impl Baseline {
                     || transaction_of(self.log.at(finding.violated_at)) == transaction_of(event)
             });
         }
-        let code = rejection_outcome(&event.kind).map(Code::decode);
+        let code = rejection_outcome(&event.kind);
         // A sequence check holds back the request that came too early, and its client resends it.
-        if code == Some(Code::Gap) {
+        if code == Some(&Code::Gap) {
             return !violations.any(|finding| finding.damage == Damage::Reordered);
         }
         // A client that never claims is rejected whatever it sends.
-        let lacks_claim = code == Some(Code::NotClaimed);
+        let lacks_claim = code == Some(&Code::NotClaimed);
         // A conditional write fails only if it was based on an outdated read.
-        if code == Some(Code::Changed) {
+        if code == Some(&Code::Changed) {
             return false;
         }
         let did_damage =

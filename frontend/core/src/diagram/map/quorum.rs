@@ -2,7 +2,7 @@
 
 use lessons::lesson::{Map, Place};
 use protocol::ids::ObjectKind;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::{Link, MapState, Region, Tally, Tile, clients, objects};
 use crate::kinds::{self, card::Moment};
@@ -73,7 +73,7 @@ pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> MapState 
 fn response(client: &Place, server: &Place, events: &[&TraceEvent]) -> Option<Link> {
     let sent = events.iter().rfind(|event| {
         let TraceKind::RequestSent { to, operation, .. } = &event.kind else { return false };
-        event.node == client.node && *to == server.node && operation == "lock"
+        event.node == client.node && *to == server.node && operation == Verb::Lock
     })?;
     events.iter().filter(|event| event.request == sent.request).find_map(|event| match event.kind {
         TraceKind::Locked { .. } => Some(Link::new(client, "got a lock from", server, Tone::Held)),

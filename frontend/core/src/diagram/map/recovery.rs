@@ -5,7 +5,7 @@
 
 use lessons::lesson::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 
 use super::{Link, MapState, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, Tone};
@@ -41,9 +41,9 @@ impl History {
                 TraceKind::RequestSent { to, operation, params, .. } => {
                     let token = params.as_ref().and_then(|params| params.token);
                     history.skips_lock |=
-                        operation == "write" && token.is_none_or(|token| token.get() == 0);
+                        operation == Verb::Write && token.is_none_or(|token| token.get() == 0);
                     history.bypasses_gateway |= to == lock && !has_route;
-                    (has_route, history.is_tool_stuck) = (operation == "read", false);
+                    (has_route, history.is_tool_stuck) = (operation == Verb::Read, false);
                 }
                 TraceKind::WriteApplied { key, value, .. } if key.as_str() == "route" => {
                     history.gateway = if *value == 0 { Gateway::Broken } else { Gateway::Repaired };

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use protocol::ids::NodeId;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::trips::ShownTrip;
 use super::{Arrow, Call, Content, End, Leg, Loss, Part, Row};
@@ -97,7 +97,8 @@ impl<'a> Context<'a, '_> {
             response: trip.response.map(|(index, _)| self.log.at(index)),
             reports: self.request_of(trip).and_then(|request| self.rejection_of(request)),
             is_duplicate: trip.copy > 0,
-            is_retry: trip.message.operation == "run" && self.trips.iter().any(is_same_transfer),
+            is_retry: trip.message.operation == Verb::Run
+                && self.trips.iter().any(is_same_transfer),
             version: trip.result.and_then(|index| self.version_at(index)),
         };
         let (mut from, mut to) = (trip.from.clone(), trip.message.to.clone());
@@ -138,7 +139,7 @@ impl<'a> Context<'a, '_> {
             || matches!(trip.fate, Fate::Arrived(_))
                 && self.goes_down(trip.from, trip.born..arrival)
             || self.was_held(trip)
-                && trip.message.operation != "ack"
+                && trip.message.operation != Verb::Ack
                 && (decides(trip.from)
                     || decides(&trip.message.to)
                     || self.trips.iter().any(overtakes))
@@ -146,19 +147,21 @@ impl<'a> Context<'a, '_> {
 
     /// Whether the request's row is news, and its tone.
     fn style(&self, trip: &ShownTrip<'a>, end: End) -> (bool, Tone) {
-        let operation = trip.message.operation.as_str();
+        let operation = &trip.message.operation;
         let reported = self.request_of(trip).and_then(|request| request.result);
         let rejection = reported.filter(|index| needs_own_response(&self.log.at(*index).kind));
         match (end, trip.result) {
-            (End::Lost(Loss::Dropped), _) => (operation != "inquire", Tone::Fault),
-            (End::Lost(_), _) => (!matches!(operation, "inquire" | "accepted"), Tone::Fault),
+            (End::Lost(Loss::Dropped), _) => (operation != Verb::Inquire, Tone::Fault),
+            (End::Lost(_), _) => {
+                (!matches!(operation, Verb::Inquire | Verb::Accepted), Tone::Fault)
+            }
             _ if trip.copy > 0 => (true, Tone::Fault),
             // It only acknowledges an ACCEPT, which has a row too.
-            _ if operation == "accepted" => (false, Tone::Plain),
+            _ if operation == Verb::Accepted => (false, Tone::Plain),
             _ if let Some(index) = rejection => (true, self.tone_of_response(index)),
             (_, Some(index)) if self.is_stale_write(trip, index) => (true, Tone::Warning),
             (_, Some(index)) => (is_news(&self.log.at(index).kind, trip), Tone::Plain),
-            (_, None) => (matches!(operation, "promise" | "status"), Tone::Plain),
+            (_, None) => (matches!(operation, Verb::Promise | Verb::Status), Tone::Plain),
         }
     }
 
@@ -210,11 +213,11 @@ impl<'a> Context<'a, '_> {
                 let handled_ms = self.log.time_ms(trip.result.unwrap_or(index));
                 let took_ms = self.log.time_ms(index).saturating_sub(handled_ms);
                 let is_slow = took_ms >= SLOW_RESPONSE_MS;
-                let is_worth_a_row = trip.message.operation == "run"
+                let is_worth_a_row = trip.message.operation == Verb::Run
                     || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
                 is_worth_a_row.then(|| Row {
                     index: self.sent_before_crash(trip, index).unwrap_or(index),
-                    took_ms: (trip.message.operation != "run").then_some(took_ms),
+                    took_ms: (trip.message.operation != Verb::Run).then_some(took_ms),
                     ..row(index, false, Tone::Plain, End::Arrived)
                 })
             }
@@ -288,14 +291,14 @@ impl<'a> Context<'a, '_> {
         }
         let Fate::Arrived(arrival) = response.fate else { return false };
         let params = self.log.at(response.message.sent).kind.message_params().unwrap_or_default();
-        let is_news = match response.message.operation.as_str() {
-            "status" => params.decision.is_some() || params.is_log_lost,
-            operation => matches!(operation, "vote" | "promise"),
+        let is_news = match &response.message.operation {
+            Verb::Status => params.decision.is_some() || params.is_log_lost,
+            operation => matches!(operation, Verb::Vote | Verb::Promise),
         };
         // An acknowledgment is no news, whenever it comes.
         let is_ack = matches!(
-            response.message.operation.as_str(),
-            "ack" | "accepted" | "precommitted" | "resolved"
+            response.message.operation,
+            Verb::Ack | Verb::Accepted | Verb::Precommitted | Verb::Resolved
         );
         !is_news
             && (is_ack

@@ -2,7 +2,7 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::shard::Op;
-use protocol::trace::{MessageParams, RequestParams, Storage, TraceEvent, TraceKind};
+use protocol::trace::{MessageParams, RequestParams, Storage, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 use protocol::transaction::message::{Answer, Vote};
 
@@ -80,7 +80,7 @@ pub(crate) fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str
 fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {
     match &row.content {
         Content::Arrow(Arrow { part: Part::Request | Part::Response, call, legs, .. }) => {
-            (legs[0].end != End::InTransit).then(|| (legs[0].from.name(), call.operation))
+            (legs[0].end != End::InTransit).then(|| (legs[0].from.name(), call.operation.as_str()))
         }
         Content::Note(nodes, Note::Event(event)) => Some((nodes[0].name(), event.kind.tag())),
         _ => None,
@@ -137,10 +137,12 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
     }
 }
 
-fn lost(name: &str, operation: &str, loss: Loss) -> String {
+fn lost(name: &str, operation: &Verb, loss: Loss) -> String {
     match (loss, operation) {
         // These labels can end with a token, which is not what is lost.
-        (Loss::Dropped, "write" | "claim" | "release" | "renew") => format!("lost: {name}"),
+        (Loss::Dropped, Verb::Write | Verb::Claim | Verb::Release | Verb::Renew) => {
+            format!("lost: {name}")
+        }
         (Loss::Dropped, _) => format!("{name} is lost"),
         (Loss::Withdrawn, _) => format!("{name} is withdrawn"),
         _ => format!("{name} fails: {}", loss_name(loss)),
@@ -187,13 +189,13 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
             Code::of(response),
             Code::Queued | Code::Missing | Code::OutOfRange | Code::Full
         );
-        return is_news.then(|| format!(": {}", outcome.replace('_', " ")));
+        return is_news.then(|| format!(": {}", outcome.label()));
     }
     let params = response.message_params()?;
     let text = match (call.operation, params.state) {
-        ("abort", _) if params.answer == Some(Answer::Unknown) => "not stored",
-        ("commit", _) if params.answer == Some(Answer::Already) => "already applied",
-        ("inquire", _) => "undecided",
+        (Verb::Abort, _) if params.answer == Some(Answer::Unknown) => "not stored",
+        (Verb::Commit, _) if params.answer == Some(Answer::Already) => "already applied",
+        (Verb::Inquire, _) => "undecided",
         (_, state) => state?.into(),
     };
     Some(format!(": {text}"))
@@ -214,8 +216,8 @@ fn response(Arrow { call, legs, .. }: &Arrow<'_>, took_ms: Option<u64>) -> Strin
         (_, Some(rejection), _) => {
             kinds::label(Place::Response, rejection).unwrap_or("rejected".to_owned())
         }
-        (.., Some(TraceKind::ReplyReceived { outcome, .. })) if call.operation == "run" => {
-            outcome.replace('_', " ")
+        (.., Some(TraceKind::ReplyReceived { outcome, .. })) if call.operation == Verb::Run => {
+            outcome.label()
         }
         _ => format!("the response takes {}", round_span(took_ms.unwrap_or(0))),
     };
@@ -248,21 +250,23 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
         _ => call.sent.kind.written_value(),
     };
     match (call.operation, result) {
-        ("write", _) => match key.zip(value) {
+        (Verb::Write, _) => match key.zip(value) {
             Some((key, value)) => {
                 with_token(&format!("write {}", keyed_value(key.as_str(), value)))
             }
             None => with_token("write"),
         },
-        ("renew", _) if snapshot.emphasis.renews_to_check => "check (renew)".to_owned(),
+        (Verb::Renew, _) if snapshot.emphasis.renews_to_check => "check (renew)".to_owned(),
         // The token of a read or a release matters only if the request goes wrong.
-        ("read", Some(ReadRefused { .. }))
-        | ("release", Some(ReleaseRefused { .. }))
-        | ("claim" | "renew", _) => with_token(call.operation),
-        ("acquire" | "read" | "release" | "lock" | "unlock", _) => call.operation.to_owned(),
-        ("apply", _) if let Some(op) = op => shard_operation(&op),
-        ("run", _) if call.is_retry => "retry the transfer".to_owned(),
-        ("run", _) => match legs {
+        (Verb::Read, Some(ReadRefused { .. }))
+        | (Verb::Release, Some(ReleaseRefused { .. }))
+        | (Verb::Claim | Verb::Renew, _) => with_token(call.operation.as_str()),
+        (Verb::Acquire | Verb::Read | Verb::Release | Verb::Lock | Verb::Unlock, _) => {
+            call.operation.to_string()
+        }
+        (Verb::Apply, _) if let Some(op) = op => shard_operation(&op),
+        (Verb::Run, _) if call.is_retry => "retry the transfer".to_owned(),
+        (Verb::Run, _) => match legs {
             Some(legs) => {
                 let amount = legs.as_slice().iter().map(|leg| leg.delta.get().max(0)).sum();
                 format!("transfer {}", dollars(amount))
@@ -272,9 +276,9 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
         (_, Some(HoldResolved { decision, .. } | ResolveSent { decision, .. })) => {
             forced(*decision)
         }
-        ("get", _) => "read the Lease".to_owned(),
-        ("put", _) => "update the Lease".to_owned(),
-        ("delete", _) => "delete the Lease".to_owned(),
+        (Verb::Get, _) => "read the Lease".to_owned(),
+        (Verb::Put, _) => "update the Lease".to_owned(),
+        (Verb::Delete, _) => "delete the Lease".to_owned(),
         _ => summary,
     }
 }
@@ -307,14 +311,14 @@ fn object_message(call: &Call<'_>, params: &MessageParams, snapshot: &Snapshot) 
     let votes = [(true, "yes"), (false, "no")].into_iter().filter_map(voters);
     let votes = votes.collect::<Vec<_>>().join("; ");
     let mut label = match (call.operation, params.decision) {
-        ("vote", _) => if params.vote == Some(Vote::Yes) { "YES" } else { "NO" }.to_owned(),
-        ("ack", _) if params.is_nack() => "NACK".to_owned(),
-        ("resolve", Some(decision)) => forced(decision),
-        ("status", Some(decision)) => format!("{name}: {}", decision_name(decision)),
-        ("status", None) => {
+        (Verb::Vote, _) => if params.vote == Some(Vote::Yes) { "YES" } else { "NO" }.to_owned(),
+        (Verb::Ack, _) if params.is_nack() => "NACK".to_owned(),
+        (Verb::Resolve, Some(decision)) => forced(decision),
+        (Verb::Status, Some(decision)) => format!("{name}: {}", decision_name(decision)),
+        (Verb::Status, None) => {
             format!("{name}: {}", if params.is_log_lost { "log lost" } else { "undecided" })
         }
-        ("promise", _) if votes.is_empty() => format!("{name}: no votes"),
+        (Verb::Promise, _) if votes.is_empty() => format!("{name}: no votes"),
         _ if !votes.is_empty() => format!("{name}: {votes}"),
         _ if let Some(state) = params.state => format!("{name}: {}", <&str>::from(state)),
         _ if let Some(ballot) = params.ballot => format!("{name} {ballot}"),

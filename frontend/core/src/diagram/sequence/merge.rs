@@ -3,7 +3,7 @@
 use std::mem::discriminant;
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member, skips};
 use crate::playback::{Playback, Snapshot, Tone};
@@ -151,7 +151,7 @@ fn may_interleave(row: &Row<'_>) -> bool {
         Content::Note(_, Note::Event(TraceEvent { kind: TraceKind::DecisionRecorded { .. }, .. }))
     );
     let is_outcome =
-        row.arrow().is_some_and(|it| (it.part, it.call.operation) == (Part::Response, "run"));
+        row.arrow().is_some_and(|it| (it.part, it.call.operation) == (Part::Response, &Verb::Run));
     row.nodes().into_iter().any(is_quorum_member)
         || is_polling(row)
         || row.held().is_some()
@@ -233,10 +233,10 @@ fn is_polling(row: &Row<'_>) -> bool {
             let is_refused = |kind: &TraceKind| {
                 matches!(kind, TraceKind::LeaseRefused { .. } | TraceKind::ElectionRefused { .. })
             };
-            matches!(call.operation, "get" | "renew")
+            matches!(call.operation, Verb::Get | Verb::Renew)
                 || row.is_inquiry()
                 || legs.iter().all(|leg| matches!(leg.end, End::Lost(_)))
-                || call.operation == "put" && !row.is_news
+                || call.operation == Verb::Put && !row.is_news
                 || legs[0].result.is_some_and(|result| is_refused(&result.kind))
         }
         Content::Note(_, Note::Event(event)) => {

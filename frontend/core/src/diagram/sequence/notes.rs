@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use protocol::ids::{Label, NodeId, ObjectKind};
-use protocol::trace::{GrantedBy, TraceEvent, TraceKind};
+use protocol::trace::{GrantedBy, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 
 use super::trips::ShownTrip;
@@ -132,7 +132,9 @@ impl<'a> Context<'a, '_> {
             HoldAborted { .. } if trip.is_none() => return Some(routine()),
             LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => Tone::Plain,
             // The batch's own note follows.
-            OperationApplied { .. } if trip.is_some_and(|it| it.message.operation == "work") => {
+            OperationApplied { .. }
+                if trip.is_some_and(|it| it.message.operation == Verb::Work) =>
+            {
                 return None;
             }
             WriteApplied { .. }

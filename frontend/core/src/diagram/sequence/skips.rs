@@ -1,6 +1,6 @@
 //! Puts a skip of held time in the row of the expiry or the renewal that it led to.
 
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 
 use super::{Content, Note, Part, Row};
 use crate::playback::{Playback, Snapshot};
@@ -30,7 +30,9 @@ fn is_result(row: &Row<'_>) -> bool {
         Content::Note(_, Note::Event(event)) => {
             matches!(event.kind, TraceKind::LeaseExpired { .. })
         }
-        Content::Arrow(arrow) => (arrow.part, arrow.call.operation) == (Part::Request, "renew"),
+        Content::Arrow(arrow) => {
+            (arrow.part, arrow.call.operation) == (Part::Request, &Verb::Renew)
+        }
         _ => false,
     }
 }

@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use protocol::ids::NodeId;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 use protocol::transaction::Decision;
 
 use super::{Arrow, Content, End, Note, Part, Row};
@@ -35,8 +35,8 @@ pub(crate) fn all(rows: &[Row<'_>], snapshot: &Snapshot) -> Vec<Summary> {
         summaries.extend(found.map(|(_, parts)| {
             let client = rest[0].nodes()[0].name();
             let mut arrows = rows[start..end].iter().filter_map(Row::arrow);
-            let is_finished =
-                arrows.any(|it| matches!(it.call.operation, "run" | "release" | "unlock"));
+            let is_finished = arrows
+                .any(|it| matches!(it.call.operation, Verb::Run | Verb::Release | Verb::Unlock));
             Summary {
                 rows: start..end,
                 is_finished,
@@ -83,13 +83,13 @@ fn call(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
             break;
         };
         let operation = arrow.call.operation;
-        let starts_another = position > 0 && matches!(operation, "acquire" | "lock");
+        let starts_another = position > 0 && matches!(operation, Verb::Acquire | Verb::Lock);
         let Some((part, detail)) = part(arrow, snapshot).filter(|_| !starts_another) else { break };
         long.push(format!("{part}{detail}"));
         short.push(part);
         n_rows += 1;
-        let releases = matches!(operation, "release" | "unlock");
-        has_ended |= releases || operation == "write";
+        let releases = matches!(operation, Verb::Release | Verb::Unlock);
+        has_ended |= releases || operation == Verb::Write;
         if releases {
             break;
         }
@@ -115,7 +115,7 @@ fn part(arrow: &Arrow<'_>, snapshot: &Snapshot) -> Option<(String, String)> {
     let version = arrow.call.version.map(|it| format!(" (version {it})")).unwrap_or_default();
     Some(match &leg.result?.kind {
         LeaseGranted { token, .. } if !snapshot.emphasis.hides_tokens => {
-            (operation.to_owned(), format!(" {}", token_label(token.get())))
+            (operation.to_string(), format!(" {}", token_label(token.get())))
         }
         ValueRead { key, value: Some(value), .. } | WriteApplied { key, value, .. } => {
             (format!("{operation} {}", keyed_value(key.as_str(), *value)), version)
@@ -127,7 +127,7 @@ fn part(arrow: &Arrow<'_>, snapshot: &Snapshot) -> Option<(String, String)> {
         | Claimed { .. }
         | ValueRead { .. }
         | Locked { .. }
-        | Unlocked { .. } => (operation.to_owned(), String::new()),
+        | Unlocked { .. } => (operation.to_string(), String::new()),
         _ => return None,
     })
 }
@@ -145,7 +145,8 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
     }
     // The label of an unfinished transfer doesn't say who has been told, so those rows stay.
     let tells = |row: &Row<'_>| {
-        !is_whole && row.arrow().is_some_and(|it| matches!(it.call.operation, "commit" | "abort"))
+        !is_whole
+            && row.arrow().is_some_and(|it| matches!(it.call.operation, Verb::Commit | Verb::Abort))
     };
     let own = own.split(tells).next()?;
     let decision = decision_name(own.iter().find_map(decision_of)?);
@@ -155,7 +156,7 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
 
 /// The coordinator of the transfer at the start of `rows`, and its rows up to the first disturbance.
 fn routine_rows<'a, 'b>(rows: &'b [Row<'a>]) -> Option<(&'b NodeId, &'b [Row<'a>])> {
-    let request = undisturbed(&rows[0]).filter(|it| it.call.operation == "run")?;
+    let request = undisturbed(&rows[0]).filter(|it| it.call.operation == Verb::Run)?;
     let coordinator = &request.legs[0].to;
     let n_rows = 1 + rows[1..].iter().take_while(|row| is_routine(row, coordinator)).count();
     Some((coordinator, &rows[..n_rows]))
@@ -172,7 +173,9 @@ fn decision_of(row: &Row<'_>) -> Option<Decision> {
 fn vote_parts(own: &[Row<'_>], snapshot: &Snapshot) -> Option<[String; 2]> {
     let (mut payers, mut payees, mut refusers, mut amount) = (vec![], vec![], vec![], 0);
     let arrows = own.iter().filter_map(Row::arrow);
-    for prepare in arrows.filter(|it| (it.part, it.call.operation) == (Part::Request, "prepare")) {
+    for prepare in
+        arrows.filter(|it| (it.part, it.call.operation) == (Part::Request, &Verb::Prepare))
+    {
         let (leg, delta) = (&prepare.legs[0], prepare.call.sent.kind.message_params()?.delta?);
         let name = snapshot.emphasis.names.short(&leg.to);
         if leg.result.is_some_and(|it| !matches!(it.kind, TraceKind::Prepared { .. })) {
@@ -195,8 +198,8 @@ fn is_routine(row: &Row<'_>, coordinator: &NodeId) -> bool {
     let is_message = undisturbed(row).is_some_and(|arrow| {
         matches!(
             (arrow.part, arrow.call.operation),
-            (Part::Request, "prepare" | "vote" | "commit" | "abort" | "ack")
-                | (Part::Response, "prepare" | "run")
+            (Part::Request, Verb::Prepare | Verb::Vote | Verb::Commit | Verb::Abort | Verb::Ack)
+                | (Part::Response, Verb::Prepare | Verb::Run)
         )
     });
     matches!(row.content, Content::Note(_, Note::FenceRises(..)))

@@ -2,7 +2,7 @@
 
 use protocol::fence::{FencedResource, Guard, Store};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceKind, Verb};
 use script::{ClientCommand, Term, Value};
 
 use super::experiment::SideEffect;
@@ -255,7 +255,7 @@ impl<'a> Ledger<'a> {
         let later = self.lab.log.slice(read.index..self.lab.log.len());
         let is_spent = later.filter(|event| event.node == *client).any(|event| match &event.kind {
             TraceKind::RequestSent { to, operation, .. } => {
-                *to == self.node && operation == "write"
+                *to == self.node && operation == Verb::Write
             }
             TraceKind::ReplyDropped { from } => *from == self.node,
             _ => false,

@@ -26,7 +26,7 @@ mod three_phase;
 mod watchdog;
 
 use lessons::lesson::MoveText;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::{Board, Choice, Control, Lab, START};
 use crate::engine::stage::{Act, Place};
@@ -161,10 +161,10 @@ impl Played {
 }
 
 /// The operations of the requests that `client` has sent, in order.
-fn requests<'a>(events: &'a [TraceEvent], client: &str) -> Vec<&'a str> {
+fn requests<'a>(events: &'a [TraceEvent], client: &str) -> Vec<&'a Verb> {
     let own = events.iter().filter(|event| event.node.name() == client);
     own.filter_map(|event| match &event.kind {
-        TraceKind::RequestSent { operation, .. } => Some(operation.as_str()),
+        TraceKind::RequestSent { operation, .. } => Some(operation),
         _ => None,
     })
     .collect()

@@ -6,7 +6,6 @@ use script::client::Outcome;
 use script::duration_text;
 
 use super::{Line, Program};
-use crate::playback::Code;
 
 /// The objects that a program runs against.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,7 +60,7 @@ pub enum Response {
 impl From<&Outcome> for Response {
     fn from(outcome: &Outcome) -> Self {
         match outcome {
-            Outcome::Reply(reply) if Code::decode(reply.outcome()).is_success() => Self::Accepted,
+            Outcome::Reply(reply) if reply.code().is_success() => Self::Accepted,
             Outcome::Reply(_) => Self::Rejected,
             _ => Self::Missing,
         }

@@ -2,6 +2,8 @@
 
 use lessons::lesson::{Argument, Listing};
 
+use protocol::trace::Verb;
+
 use super::{Line, Program};
 
 impl Program {
@@ -10,7 +12,7 @@ impl Program {
         let mut program = Self { fails_with_release: true, ..Self::default() };
         for shown in &listing.lines {
             let Some(operation) = &shown.operation else { continue };
-            let line = Line::sending(operation)?;
+            let line = Line::sending(&operation.as_str().into())?;
             program.lines.push(line);
             if line.updates() {
                 program.sends_token = shown.arguments.contains(&Argument::Token);
@@ -23,16 +25,16 @@ impl Program {
 }
 
 impl Line {
-    /// The line that sends the operation with this wire name.
-    pub(crate) fn sending(operation: &str) -> Option<Self> {
+    /// The line that sends this operation.
+    pub(crate) fn sending(operation: &Verb) -> Option<Self> {
         Some(match operation {
-            "acquire" | "lock" => Self::Acquire,
-            "claim" => Self::Claim,
-            "read" => Self::Read,
-            "renew" => Self::Renew,
-            "write" => Self::Write,
-            "apply" => Self::Add,
-            "release" | "unlock" => Self::Release,
+            Verb::Acquire | Verb::Lock => Self::Acquire,
+            Verb::Claim => Self::Claim,
+            Verb::Read => Self::Read,
+            Verb::Renew => Self::Renew,
+            Verb::Write => Self::Write,
+            Verb::Apply => Self::Add,
+            Verb::Release | Verb::Unlock => Self::Release,
             _ => return None,
         })
     }

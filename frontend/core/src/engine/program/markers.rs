@@ -2,12 +2,12 @@
 
 use lessons::lesson::ListingLine;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 
 use super::Line;
 use crate::engine::stage::{Listing, Marker};
-use crate::playback::{Code, Names};
+use crate::playback::Names;
 use crate::wording::capitalize;
 
 /// A lesson's listing after `events`.
@@ -42,7 +42,7 @@ pub fn current_lines<'a>(
     for event in events {
         // A watchdog's renewal leaves its client on the same line.
         if let TraceKind::RequestSent { operation, .. } = &event.kind
-            && operation == Line::Renew.name()
+            && operation == Verb::Renew
             && !has_renew_line
         {
             renewal = event.request.as_ref();
@@ -74,7 +74,7 @@ pub fn current_lines<'a>(
 fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> Option<usize> {
     use TraceKind::*;
     let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
-    let sent = |index: usize| Line::sending(lines[index].operation.as_ref()?);
+    let sent = |index: usize| Line::sending(&lines[index].operation.as_deref()?.into());
     match event {
         // A write on the way to the `finally` block is an error handler's, which has no marked line.
         RequestSent { operation, .. }
@@ -84,10 +84,11 @@ fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> O
             None
         }
         RequestSent { operation, .. } => {
-            let sends = |index: &usize| lines[*index].operation.as_ref() == Some(operation);
+            let sends =
+                |index: &usize| lines[*index].operation.as_deref() == Some(operation.as_str());
             at.filter(sends).or_else(|| requests.find(sends))
         }
-        ReplyReceived { outcome, .. } if Code::decode(outcome).is_success() => {
+        ReplyReceived { outcome, .. } if outcome.is_success() => {
             requests.find(|index| at.is_some_and(|at| *index > at))
         }
         // A failed acquire is repeated. Any other failure skips to the `finally` block.
@@ -117,10 +118,10 @@ fn activity(event: &TraceEvent) -> Option<(&NodeId, &'static str)> {
         PrepareRefused { .. } => "vote-no",
         HoldCommitted { .. } => "apply",
         HoldAborted { .. } => "cancel",
-        MessageDelivered { from, operation } => match operation.as_str() {
-            "prepare" => return Some((from, "collect")),
-            "commit" | "abort" => return Some((from, "announce")),
-            "ack" => "resend",
+        MessageDelivered { from, operation } => match operation {
+            Verb::Prepare => return Some((from, "collect")),
+            Verb::Commit | Verb::Abort => return Some((from, "announce")),
+            Verb::Ack => "resend",
             _ => return None,
         },
         _ => return None,

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use lessons::lesson::Lesson;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{Code, TraceEvent, TraceKind};
 use script::client::Outcome;
 use script::driver::Driver;
 use script::runner::{Check, CommandReport, Runner, StepReport};
@@ -127,10 +127,10 @@ fn describe(
 /// Mentions a response's fields only if its outcome was the expected one.
 fn describe_response(expected: &ReplyExpected, outcome: Option<&Outcome>, check: &Check) -> String {
     let wanted = &expected.outcome;
-    match outcome.filter(|outcome| !matches!(outcome, Outcome::Silence)).map(Outcome::word) {
+    match outcome.filter(|outcome| !matches!(outcome, Outcome::Silence)).map(Outcome::code) {
         None => format!("The response should have been `{wanted}`, but none arrived."),
-        Some("no_store") => "The external store did not respond.".to_owned(),
-        Some(found) if found == wanted => {
+        Some(Code::NoStore) => "The external store did not respond.".to_owned(),
+        Some(found) if found.as_str() == wanted => {
             let fields = expected.fields.iter().map(|(name, value)| format!("{name}={value}"));
             let fields = fields.collect::<Vec<_>>().join(" ");
             format!("The response should have had `{fields}`, but it was `{}`.", check.found)

@@ -23,7 +23,7 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
             Code::InsufficientFunds => format!("NO: only {} available", dollars(*available)),
             Code::Fenced => "NO: stale token".to_owned(),
             Code::StaleCoordinator => "NO: stale epoch".to_owned(),
-            _ => format!("NO: {}", reason.replace('_', " ")),
+            _ => format!("NO: {}", reason.label()),
         },
         (Response, DecisionRefused { answer, .. }) => match answer {
             Answer::Stale => "rejected: stale epoch".to_owned(),

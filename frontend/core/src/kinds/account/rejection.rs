@@ -38,7 +38,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
             let state = match Code::of(event) {
                 Code::InsufficientFunds => fact("available", dollars(*available)),
-                _ => fact("state", reason.replace('_', " ")),
+                _ => fact("state", reason.label()),
             };
             (fact("PREPARE", format!("{} for {transaction}", signed_dollars(*delta))), state)
         }

@@ -8,7 +8,7 @@ use crate::wording::{short_token, token_label};
 /// The end of the transcript's sentence.
 pub(super) fn reason(
     subject: &str,
-    code: Code,
+    code: &Code,
     presented: FencingToken,
     mark: FencingToken,
 ) -> String {
@@ -21,7 +21,7 @@ pub(super) fn reason(
 }
 
 /// The label of the diagram's arrow.
-pub(super) fn label(code: Code, presented: FencingToken, mark: FencingToken) -> String {
+pub(super) fn label(code: &Code, presented: FencingToken, mark: FencingToken) -> String {
     match code {
         Code::NotClaimed => format!("rejected: {} has no claim", token_label(presented.get())),
         Code::Gap => "rejected: out of sequence".to_owned(),

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use protocol::ids::{FencingToken, NodeId};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::finding::{Damage, Finding, transaction_of};
 use crate::playback::rejection::rejection_outcome;
@@ -34,7 +34,7 @@ impl Playback {
                 events.extend(earlier.filter(|index| {
                     let event = self.at(*index);
                     let is_abort = matches!(&event.kind, TraceKind::MessageSent { to, operation, .. }
-                        if *to == finding.node && operation == "abort");
+                        if *to == finding.node && operation == Verb::Abort);
                     is_abort && transaction_of(event) == transaction_of(subject)
                 }));
             }

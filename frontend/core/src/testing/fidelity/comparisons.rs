@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lessons::lesson::Attempts;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::rules::RuleValue;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 use script::parse;
 
 use super::exemptions::{self, assert_exempt};
@@ -70,7 +70,7 @@ impl Conditions {
                     is_early = false;
                     found.objects.insert(to.clone());
                     if let Some(key) = params.as_ref().and_then(|params| params.key.clone())
-                        && operation == "write"
+                        && operation == Verb::Write
                         && !is_setup
                     {
                         let writers = found.writers.entry(key).or_default();

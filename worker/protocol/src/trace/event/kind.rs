@@ -7,7 +7,7 @@ use serde::Serialize;
 use strum::IntoStaticStr;
 
 use super::client_lifecycle::ClientLifecycle;
-use super::{CrashPoint, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage};
+use super::{Code, CrashPoint, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage, Verb};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::invariant::StatedRule;
@@ -29,7 +29,7 @@ pub enum TraceKind {
     /// A client sent a request. `summary` is a one-line description for display.
     RequestSent {
         to: NodeId,
-        operation: String,
+        operation: Verb,
         summary: String,
         /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -52,7 +52,7 @@ pub enum TraceKind {
     /// The client received the response.
     ReplyReceived {
         from: NodeId,
-        outcome: String,
+        outcome: Code,
         summary: String,
     },
     /// The network dropped the response.
@@ -62,7 +62,7 @@ pub enum TraceKind {
     /// The request failed because the object crashed, is down or is unreachable.
     ReplyFailed {
         from: NodeId,
-        reason: String,
+        reason: Code,
     },
     /// The client paused, as in a long garbage collection.
     ClientPaused,
@@ -81,7 +81,7 @@ pub enum TraceKind {
     BeliefLost {
         lease: NodeId,
         token: FencingToken,
-        reason: String,
+        reason: Code,
     },
     /// The client locked a majority of the lock servers and believes that it holds the lock.
     MajorityGained {
@@ -239,7 +239,7 @@ pub enum TraceKind {
         presented: FencingToken,
         high_water_mark: FencingToken,
         /// `fenced`, `not_claimed`, `gap` or `changed`.
-        outcome: String,
+        outcome: Code,
         /// The key's unchanged value.
         #[serde(skip_serializing_if = "Option::is_none")]
         kept: Option<i64>,
@@ -297,7 +297,7 @@ pub enum TraceKind {
     },
     /// The shard rejected an operation with `wrong_epoch` or `sealed`.
     OperationRefused {
-        outcome: String,
+        outcome: Code,
         presented_epoch: u64,
         current_epoch: u64,
     },
@@ -340,7 +340,7 @@ pub enum TraceKind {
         transaction: Name,
         leg: u64,
         delta: i64,
-        reason: String,
+        reason: Code,
         available: i64,
         /// The grant under which the transfer runs.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -449,7 +449,7 @@ pub enum TraceKind {
     },
     /// The coordinator responded to a client with `committed` or `aborted`.
     OutcomeTold {
-        outcome: String,
+        outcome: Code,
     },
     AckReceived {
         account: Name,
@@ -476,7 +476,7 @@ pub enum TraceKind {
     },
     /// The coordinator rejected `run` with `conflict` or `refused`.
     RunRefused {
-        outcome: String,
+        outcome: Code,
         reason: String,
     },
     ResolveSent {
@@ -561,7 +561,7 @@ pub enum TraceKind {
         presented: u64,
         current: u64,
         /// `conflict`, `exists` or `version_needed`.
-        outcome: String,
+        outcome: Code,
     },
     ElectionDeleted {
         lease: String,
@@ -571,7 +571,7 @@ pub enum TraceKind {
     /// The sender added a message to its outbox, atomically with its state change.
     MessageSent {
         to: NodeId,
-        operation: String,
+        operation: Verb,
         summary: String,
         /// The message that this one responds to.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -605,12 +605,12 @@ pub enum TraceKind {
     /// Delivery failed and the sender was notified: `down`, `unreachable` or `crashed`.
     MessageFailed {
         to: NodeId,
-        reason: String,
+        reason: Code,
     },
     /// The message arrived at this node.
     MessageDelivered {
         from: NodeId,
-        operation: String,
+        operation: Verb,
     },
     DeliverySet {
         mode: DeliveryMode,
@@ -618,10 +618,10 @@ pub enum TraceKind {
 
     /// An injected fault affected a client's request to this object, or its response.
     CallDisturbed {
-        operation: String,
+        operation: Verb,
         is_reply: bool,
         /// `down`, `unreachable`, `lost`, `delayed` or `doubled`.
-        how: String,
+        how: Code,
     },
 
     // ---- any object ----------------------------------------------------------------
@@ -629,7 +629,7 @@ pub enum TraceKind {
     LossNoticed {
         n_losses: u64,
         /// The requested operation, such as `claim` or `apply`.
-        operation: String,
+        operation: Verb,
         /// The lease named in the request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lease: Option<Label>,

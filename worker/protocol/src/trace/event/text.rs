@@ -9,8 +9,8 @@ mod summary;
 
 pub use summary::MessageParams;
 
-use super::TraceKind;
 use super::request_params::RequestParams;
+use super::{Code, TraceKind};
 use crate::control::{Fault, FaultAction};
 use crate::ids::{FencingToken, Label, Value};
 use crate::shard::Op;
@@ -114,15 +114,15 @@ impl TraceKind {
     }
 
     /// The outcome that a client determined locally, as its script keyword.
-    pub fn conclusion(&self) -> Option<&str> {
+    pub fn conclusion(&self) -> Option<Code> {
         match self {
             _ if self.is_verbatim() || self.is_time_marker() => None,
-            Self::ClientRefrained { .. } => Some("expired"),
-            Self::MajorityGained { .. } => Some("majority"),
-            Self::MajorityMissed { .. } => Some("no_majority"),
-            Self::Noted { outcome: Some(outcome), step: None, .. } => Some(outcome),
-            Self::Noted { text, .. } if text.starts_with("by its ") => Some("valid"),
-            Self::Noted { text, .. } if text.starts_with("there is no way ") => Some("no_route"),
+            Self::ClientRefrained { .. } => Some(Code::Expired),
+            Self::MajorityGained { .. } => Some(Code::Majority),
+            Self::MajorityMissed { .. } => Some(Code::NoMajority),
+            Self::Noted { outcome: Some(outcome), step: None, .. } => Some(outcome.as_str().into()),
+            Self::Noted { text, .. } if text.starts_with("by its ") => Some(Code::Valid),
+            Self::Noted { text, .. } if text.starts_with("there is no way ") => Some(Code::NoRoute),
             _ => None,
         }
     }
@@ -209,8 +209,8 @@ mod tests {
         );
         assert_eq!(noted("a word").annotation(), Some(Annotation::Text("a word")));
         let clock_check = "by its own clock, orders is A's for 2 s more";
-        assert_eq!(noted(clock_check).conclusion(), Some("valid"));
-        assert_eq!(noted("there is no way through gateway").conclusion(), Some("no_route"));
+        assert_eq!(noted(clock_check).conclusion(), Some(Code::Valid));
+        assert_eq!(noted("there is no way through gateway").conclusion(), Some(Code::NoRoute));
         assert_eq!(noted("step: first").conclusion(), None);
     }
 

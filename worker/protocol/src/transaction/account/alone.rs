@@ -17,6 +17,7 @@ use super::{
 };
 use super::{backoff_ms, decided};
 use crate::ids::{NodeId, ObjectKind};
+use crate::trace::Verb;
 use crate::transaction::ballot::{self, Ballot};
 use crate::transaction::message::{Accepted, Votes};
 use crate::transaction::three_phase::{self, ParticipantState};
@@ -61,10 +62,9 @@ impl Account {
 
     /// Logs that a message was ignored after storage loss. The participant may have voted on the
     /// transaction before the loss, and reporting "unknown" would be treated as a no vote.
-    pub(super) fn ignore_after_loss(&self, operation: &str, out: &mut Output) {
+    pub(super) fn ignore_after_loss(&self, operation: Verb, out: &mut Output) {
         let n_losses = self.record.n_losses;
-        let kind =
-            TraceKind::LossNoticed { n_losses, operation: operation.to_owned(), lease: None };
+        let kind = TraceKind::LossNoticed { n_losses, operation, lease: None };
         out.events.push((kind, decided!("notice_lost_storage")));
     }
 
@@ -192,7 +192,7 @@ impl Account {
             Message::StateRequest { .. }
                 if self.record.n_losses > 0 && !self.record.holds.contains_key(&transaction) =>
             {
-                self.ignore_after_loss("state_request", out);
+                self.ignore_after_loss(Verb::StateRequest, out);
             }
             Message::StateRequest { .. } => {
                 let hold = self.record.holds.get(&transaction);

@@ -9,6 +9,7 @@ use super::{
 };
 use crate::fence::Claim;
 use crate::ids::{FencingToken, Label};
+use crate::trace::Verb;
 
 /// Why a grant was rejected.
 enum Rejection {
@@ -57,7 +58,7 @@ impl Account {
             }
             Err(Rejection::StorageLost) => {
                 let n_losses = self.record.n_losses;
-                let (operation, lease) = ("claim".to_owned(), Some(name));
+                let (operation, lease) = (Verb::Claim, Some(name));
                 let kind = TraceKind::LossNoticed { n_losses, operation, lease };
                 out.events.push((kind, decided!("notice_lost_storage")));
                 AccountReply::StorageLost { n_losses }

@@ -1,6 +1,7 @@
 //! Explains the damage of an invariant violation.
 
 use protocol::trace::TraceKind::*;
+use protocol::trace::Verb;
 use protocol::transaction::Decision;
 
 use super::history::{History, is_decision, is_yes_vote};
@@ -179,7 +180,7 @@ fn split_decision(history: History<'_>, index: usize) -> Option<Answer> {
         Some(_) => (format!("logged {old}, and later overwrote it with {new}"), None),
         None if loss > Some(last) => (format!("logged {new}, and then lost its log"), loss),
         None => {
-            let is_opposite = |it: &_| matches!(it, MessageSent { operation, .. } if operation == opposite.as_str());
+            let is_opposite = |it: &_| matches!(it, MessageSent { operation, .. } if operation == Verb::from(opposite));
             let sent = history.previous(last, is_opposite)?;
             (format!("sent {old} without logging it, and then logged {new}"), Some(sent))
         }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::sim::World;
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 
 const KEY: &str = "balance";
@@ -74,7 +74,7 @@ impl Books {
             (TraceKind::RequestSent { to, operation, .. }, _) => {
                 let seen = self.seen.get_mut(&(node.clone(), to.clone()));
                 self.requests.insert(id.to_string(), (node, seen.as_deref().copied()));
-                if let Some(seen) = seen.filter(|_| operation == "write") {
+                if let Some(seen) = seen.filter(|_| operation == Verb::Write) {
                     seen.is_fresh_read = false;
                 }
             }

@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use protocol::invariant::Invariant;
-use protocol::trace::TraceEvent;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 use script::parse;
 use test_support::sweep;
 
@@ -139,7 +138,7 @@ fn sweep_every_write_is_judged_correctly_under_delays_and_duplicates() {
         let (mut requests, mut amounts, mut old) = (Vec::new(), BTreeSet::new(), OPENING_BALANCE);
         for (index, event) in log.events().enumerate().skip(log.step("run").unwrap().start) {
             match &event.kind {
-                TraceKind::RequestSent { operation, .. } if operation == "write" => {
+                TraceKind::RequestSent { operation, .. } if operation == Verb::Write => {
                     requests.push(&event.request);
                 }
                 TraceKind::WriteApplied { value, .. } => {

@@ -1,7 +1,7 @@
 //! Checks that the log has what an entry's title and description promise the learner.
 
 use protocol::ids::NodeId;
-use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use protocol::trace::{TraceEvent, TraceKind, Verb, sender_of};
 
 use crate::engine::faults::Experiment;
 use crate::playback::Names;
@@ -26,7 +26,7 @@ fn in_order(events: &[TraceEvent], expected: &[(&str, &str)]) -> Check {
 }
 
 pub(super) fn is_transfer(event: &TraceEvent) -> bool {
-    matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == "run")
+    matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == Verb::Run)
 }
 
 /// The entry has run from `log[start]` on.

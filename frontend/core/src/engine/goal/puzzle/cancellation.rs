@@ -1,6 +1,6 @@
 //! A stale worker's charge is rejected, so that its error handler cancels an order that is paid.
 
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::Judgment::{self, *};
 use super::{Button, Rules, Turn, any, requests, was_granted};
@@ -25,8 +25,8 @@ pub(super) const RULES: Rules = Rules {
     ],
     then: &[
         continue_b,
-        |events| unless_sent(events, "read", READ),
-        |events| unless_sent(events, "write", CHARGE),
+        |events| unless_sent(events, Verb::Read, READ),
+        |events| unless_sent(events, Verb::Write, CHARGE),
         |events| if is_rejected(events) { "A write ledger canceled=1" } else { "" },
     ],
     judge,
@@ -39,7 +39,7 @@ fn pause_after(lines: &[&str]) -> String {
 /// The rest of B's job, once it has the lease.
 fn continue_b(events: &[TraceEvent]) -> &'static str {
     match requests(events, "B")[..] {
-        ["acquire"] if was_granted(events, "B") => {
+        [Verb::Acquire] if was_granted(events, "B") => {
             "B read ledger balance token=none
             B write ledger balance=B.balance-60
             B release job-lock"
@@ -49,8 +49,8 @@ fn continue_b(events: &[TraceEvent]) -> &'static str {
 }
 
 /// A line of A's job, which it runs after its pause unless it has done so before.
-fn unless_sent(events: &[TraceEvent], operation: &str, line: &'static str) -> &'static str {
-    if has_resumed(events) && !requests(events, "A").contains(&operation) { line } else { "" }
+fn unless_sent(events: &[TraceEvent], operation: Verb, line: &'static str) -> &'static str {
+    if has_resumed(events) && !requests(events, "A").contains(&&operation) { line } else { "" }
 }
 
 fn has_resumed(events: &[TraceEvent]) -> bool {

@@ -1,6 +1,6 @@
 //! A wallet moves to another shard, and a deposit that uses the old map follows it.
 
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::Judgment::{self, *};
 use super::{Button, Played, Rules, any, requests};
@@ -32,9 +32,9 @@ fn judge(events: &[TraceEvent]) -> Judgment {
     match (shard, &requests(events, "B")[..]) {
         (Some("shard-5"), _) => Won,
         (Some(_), _) => Missed("early"),
-        (None, ["open"]) => Missed("no-copy"),
+        (None, [Verb::Open]) => Missed("no-copy"),
         _ if requests(events, "A").len() > 1 => Missed("between"),
-        (None, ["seal"]) => Open("sealed"),
+        (None, [Verb::Seal]) => Open("sealed"),
         (None, _) => Open("opened"),
     }
 }

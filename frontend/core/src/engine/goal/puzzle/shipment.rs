@@ -1,6 +1,6 @@
 //! A fence in a `WHERE` clause skips a stale charge, and the client ships the goods anyway.
 
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::Judgment::{self, *};
 use super::{Button, Rules, requests, was_granted};
@@ -49,7 +49,7 @@ fn continue_b(events: &[TraceEvent]) -> &'static str {
 fn continue_a(events: &[TraceEvent]) -> &'static str {
     match requests(events, "A").last() {
         None => "A read ledger balance token=none",
-        Some(&"read") => "A write ledger balance=A.balance-60\nA apply warehouse parcels+=1",
+        Some(Verb::Read) => "A write ledger balance=A.balance-60\nA apply warehouse parcels+=1",
         Some(_) => "A apply warehouse parcels+=1",
     }
 }
@@ -59,7 +59,7 @@ fn judge(events: &[TraceEvent]) -> Judgment {
     let n_charges = count(|it| matches!(it, TraceKind::WriteApplied { .. }));
     match count(|it| matches!(it, TraceKind::OperationApplied { .. })) {
         n_parcels if n_parcels > n_charges => Won,
-        _ if requests(events, "A").contains(&"write") => Missed("b-declines"),
+        _ if requests(events, "A").contains(&&Verb::Write) => Missed("b-declines"),
         _ => Missed("a-declines"),
     }
 }

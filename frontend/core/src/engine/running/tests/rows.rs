@@ -72,7 +72,7 @@ fn the_summary_of_an_unfinished_transfer_hides_no_commit() {
     let snapshot = Design::Transfers.snapshot(&log, log.len());
     let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);
     let next = &rows[sequence::summary::all(&rows, &snapshot)[0].rows.end];
-    assert_eq!(next.arrow().map(|it| it.call.operation), Some("commit"));
+    assert_eq!(next.arrow().map(|it| it.call.operation.as_str()), Some("commit"));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! How far one transfer has come, according to its events.
 
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 use protocol::transaction::message::{NoVoteReason, Vote};
 use script::runner::delivery::{HeldMessage, held_messages};
@@ -60,12 +60,12 @@ pub(in crate::engine::running) enum Message {
 }
 
 impl Message {
-    fn operation(self) -> &'static str {
+    fn operation(self) -> Verb {
         match self {
-            Self::Prepare => "prepare",
-            Self::Vote => "vote",
-            Self::Decision(decision) => decision.as_str(),
-            Self::Ack => "ack",
+            Self::Prepare => Verb::Prepare,
+            Self::Vote => Verb::Vote,
+            Self::Decision(decision) => decision.into(),
+            Self::Ack => Verb::Ack,
         }
     }
 
@@ -125,8 +125,8 @@ impl Progress {
 
     pub(super) fn is_held(&self, message: Message, participant: Actor) -> bool {
         let tx = self.name();
-        let wanted = (message.operation(), message.route(&tx, participant));
-        self.held.iter().any(|it| (it.operation.as_str(), (it.from.name(), it.to.name())) == wanted)
+        let wanted = (&message.operation(), message.route(&tx, participant));
+        self.held.iter().any(|it| (&it.operation, (it.from.name(), it.to.name())) == wanted)
     }
 
     /// `conditions` already include the move. A lost response ends its fault.
@@ -163,10 +163,10 @@ impl Progress {
                 }
             }
             DecisionRecorded { decision, .. } => self.decision = Some(*decision),
-            MessageDelivered { from, operation } if operation == Message::Ack.operation() => {
+            MessageDelivered { from, operation } if operation == Verb::Ack => {
                 self.has_acked[Actor::of(from).map_or(0, Actor::index)] = true;
             }
-            MessageDelivered { from, operation } if operation == Message::Vote.operation() => {
+            MessageDelivered { from, operation } if operation == Verb::Vote => {
                 self.has_vote_arrived[Actor::of(from).map_or(0, Actor::index)] = true;
             }
             TransactionDone { .. } => self.is_done = true,

@@ -127,12 +127,12 @@ impl TraceKind {
 
     fn request_word(&self, wanted: &str, position: usize) -> Option<&str> {
         let Self::RequestSent { operation, summary, .. } = self else { return None };
-        summary.split(' ').nth(position).filter(|_| operation == wanted)
+        summary.split(' ').nth(position).filter(|_| operation.as_str() == wanted)
     }
 
     fn note_with_conclusion(&self, conclusion: &str) -> Option<&str> {
         let Self::Noted { text, .. } = self else { return None };
-        (self.conclusion() == Some(conclusion)).then_some(text)
+        (self.conclusion() == Some(conclusion.into())).then_some(text)
     }
 }
 

@@ -34,7 +34,7 @@ fn participants(world: &World, events: &[&TraceEvent], decision: Option<Decision
         let has_sent = |message: &str| {
             own().any(|event| {
                 matches!(&event.kind, TraceKind::MessageDelivered { from, operation }
-                    if from.name() == id && operation == message)
+                    if from.name() == id && operation.as_str() == message)
             })
         };
         let ack = if has_sent("ack") { "" } else { " without an ACK getting through" };

@@ -71,7 +71,7 @@ fn every_message_survives_its_summary() {
         for message in messages {
             let sent = TraceKind::MessageSent {
                 to: NodeId::Lab,
-                operation: message.operation().to_owned(),
+                operation: message.operation().into(),
                 summary: message.summary_with_epoch(),
                 reply_to: None,
             };
@@ -96,7 +96,7 @@ fn requests_and_responses_survive_their_summaries() {
     let server = NodeId::try_from("apiserver/jobs".to_owned()).unwrap();
     let ticket = world.submit(&server, &crate::host::Envelope::default(), put);
     let Some(crate::sim::Answer::Reply { reply, .. }) = world.answer(ticket) else { panic!() };
-    let (outcome, summary) = (reply.outcome().to_owned(), Reply::summary(&reply));
+    let (outcome, summary) = (reply.code(), Reply::summary(&reply));
     let received = TraceKind::ReplyReceived { from: server, outcome, summary };
     assert_eq!(received.lease_version(), Some(1), "{received:?}");
 }

@@ -1,0 +1,89 @@
+//! The `operation` of an event.
+
+use super::open_enum::open_enum;
+use crate::object::Operation;
+use crate::transaction::Decision;
+
+open_enum! {
+    /// The name of a client's request or of a message between objects. Unlike an [`Operation`], it
+    /// does not say which kind of object receives it: `Open` can be a shard or an account.
+    Verb {
+        // Requests.
+        Acquire = "acquire",
+        Apply = "apply",
+        Claim = "claim",
+        Delete = "delete",
+        ForceRelease = "force-release",
+        Get = "get",
+        Leave = "leave",
+        List = "list",
+        Lock = "lock",
+        Open = "open",
+        Put = "put",
+        Read = "read",
+        Recover = "recover",
+        Release = "release",
+        Renew = "renew",
+        Run = "run",
+        Seal = "seal",
+        Unlock = "unlock",
+        Votes = "votes",
+        Work = "work",
+        Write = "write",
+        WriteOff = "write-off",
+        // Both requests and messages.
+        Forget = "forget",
+        Resolve = "resolve",
+        // Messages.
+        Abort = "abort",
+        Accept = "accept",
+        Accepted = "accepted",
+        Ack = "ack",
+        Ballot = "ballot",
+        Commit = "commit",
+        Inquire = "inquire",
+        Outvoted = "outvoted",
+        Precommit = "precommit",
+        Precommitted = "precommitted",
+        Prepare = "prepare",
+        Promise = "promise",
+        Resolved = "resolved",
+        StateReport = "state_report",
+        StateRequest = "state_request",
+        Status = "status",
+        Vote = "vote",
+    }
+}
+
+impl From<Operation> for Verb {
+    fn from(operation: Operation) -> Self {
+        operation.as_str().into()
+    }
+}
+
+/// The message that announces a decision.
+impl From<Decision> for Verb {
+    fn from(decision: Decision) -> Self {
+        match decision {
+            Decision::Commit => Self::Commit,
+            Decision::Abort => Self::Abort,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::ids::ObjectKind;
+    use crate::transaction::message::Message;
+
+    #[test]
+    fn the_variants_are_exactly_the_requests_and_the_messages() {
+        let requests = Operation::ALL.iter().map(|operation| operation.as_str());
+        let messages = ObjectKind::ALL.into_iter().flat_map(Message::sent_by).copied();
+        let known: BTreeSet<_> = Verb::KNOWN.iter().map(Verb::as_str).collect();
+        assert_eq!(known, requests.chain(messages).collect());
+    }
+}
