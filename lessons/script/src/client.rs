@@ -400,9 +400,7 @@ impl Client {
             }
             Some(Answer::Reply { reply, lamport }) => {
                 self.lamport = self.lamport.max(lamport);
-                let (outcome, summary) = (reply.code(), reply.summary());
-                let kind = TraceKind::ReplyReceived { from, outcome, summary };
-                self.log_event(now_ms, message, kind);
+                self.log_event(now_ms, message, reply.received_from(from));
                 self.apply_reply(now_ms, sent, ttl_start_ms, &reply);
                 Outcome::Reply(reply)
             }

@@ -157,7 +157,7 @@ impl<D: Driver + 'static> Runner<D> {
                     let until_ms = until_ms.saturating_add_signed(-offset_ms) + 250;
                     runner.expiries_ms.insert(lease.clone(), until_ms);
                 }
-                TraceKind::FaultsSet { in_force: Some(faults), .. } => {
+                TraceKind::FaultsSet { in_force: faults, .. } => {
                     runner.note_faults(&event.node, faults);
                 }
                 TraceKind::Locked { ttl_ms, .. } if let NodeId::Object(_, server) = &event.node => {

@@ -34,6 +34,13 @@ pub(crate) fn buffered<'de, D: Deserializer<'de>, T: DeserializeOwned>(
     from_value(&Value::deserialize(deserializer)?).map_err(D::Error::custom)
 }
 
+/// For `#[serde(deserialize_with)]`: reads `null` as the default value.
+pub(crate) fn default_if_null<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+    deserializer: D,
+) -> Result<T, D::Error> {
+    Option::deserialize(deserializer).map(Option::unwrap_or_default)
+}
+
 /// Splits an internally tagged object into its variant name and its other fields.
 pub(crate) fn split_tag<'de, D: Deserializer<'de>>(
     deserializer: D,
@@ -50,9 +57,11 @@ pub(crate) fn split_tag<'de, D: Deserializer<'de>>(
 /// Derives `Deserialize` for an internally tagged enum, using [`Reader`] for its fields.
 ///
 /// Serde's derive would use its own buffering deserializer, so this applies the derive to a copy of
-/// the enum without the `tag` attribute.
+/// the enum without the `tag` attribute. `@upgrade(f)` passes each value through `f`, with the JSON
+/// fields that it was read from.
 macro_rules! DeserializeTagged {
     (
+        $(@upgrade($upgrade:path))?
         $(#[doc = $doc:literal])*
         #[derive $derives:tt]
         #[serde(tag = $tag:literal, rename_all = "snake_case")]
@@ -71,6 +80,7 @@ macro_rules! DeserializeTagged {
                     let (name, content) = &$crate::json::split_tag(input, $tag)?;
                     let variant = $crate::json::Variant { name, content };
                     Fields::deserialize(serde::de::value::EnumAccessDeserializer::new(variant))
+                        $(.map(|value| $upgrade(value, content)))?
                         .map_err(serde::de::Error::custom)
                 }
             }

@@ -414,7 +414,7 @@ impl Request {
             to,
             operation: self.operation().into(),
             summary: self.summary(),
-            params: Some(self.params()),
+            params: self.params(),
         }
     }
 
@@ -429,9 +429,11 @@ impl Request {
             | Self::ClaimAccount(Claim { token, .. }) => {
                 RequestParams { token: Some(*token), ..empty }
             }
-            Self::Write(Write { token, key, .. }) => {
-                RequestParams { token: Some(*token), key: Some(key.clone()), ..empty }
+            Self::Write(Write { token, key, value, .. }) => {
+                let (key, value) = (Some(key.clone()), Some(value.get()));
+                RequestParams { token: Some(*token), key, value, ..empty }
             }
+            Self::Lock(lock) => RequestParams { lock_value: Some(lock.value.clone()), ..empty },
             Self::Read(Read { token, key, .. }) => {
                 RequestParams { token: *token, key: Some(key.clone()), ..empty }
             }
@@ -501,6 +503,22 @@ impl Reply {
     /// The response's `outcome`.
     pub fn code(&self) -> Code {
         self.outcome().into()
+    }
+
+    /// The event that a client logs when it receives this response.
+    pub fn received_from(&self, from: NodeId) -> TraceKind {
+        let lease_version = match self {
+            Self::Apiserver(
+                ApiserverReply::Found { lease } | ApiserverReply::Stored { lease, .. },
+            ) => Some(lease.version),
+            _ => None,
+        };
+        TraceKind::ReplyReceived {
+            from,
+            outcome: self.code(),
+            summary: self.summary(),
+            lease_version,
+        }
     }
 
     /// Parses a JSON response from an object of this kind.

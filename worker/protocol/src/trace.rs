@@ -18,7 +18,7 @@ mod event;
 pub mod field;
 mod records;
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
@@ -37,7 +37,8 @@ pub const NOTE_LENGTH_MAX: usize = 2000;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TraceEvent {
     /// The position in the lab's log, starting at 1; 0 until the lab assigns it.
-    #[serde(default, deserialize_with = "number_or_null")]
+    // Clients may send `null`.
+    #[serde(default, deserialize_with = "crate::json::default_if_null")]
     #[cfg_attr(feature = "schema", schemars(!default))]
     pub seq: u64,
     /// The time by the node's clock, in Unix ms. Excludes any injected offset (see `clock_set`).
@@ -90,9 +91,4 @@ impl TraceEvent {
             changes: None,
         }
     }
-}
-
-/// Clients may send `null` for `seq`, because the lab assigns it.
-fn number_or_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
-    Option::deserialize(deserializer).map(Option::unwrap_or_default)
 }

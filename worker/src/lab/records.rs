@@ -6,7 +6,8 @@
 
 use std::borrow::Cow;
 
-use protocol::trace::{Records, TraceEvent};
+use protocol::trace::{ObjectRecord, Records, TraceEvent};
+use serde::Deserialize;
 use serde_json::value::RawValue;
 use worker::State;
 
@@ -25,8 +26,8 @@ pub(super) struct RecordReader {
 }
 
 impl RecordReader {
-    /// Applies the next events and returns them with full records. Events without a delta keep
-    /// their original text.
+    /// Applies the next events and returns them with full records. Every other field keeps its
+    /// stored text, because serializing an older event again would add today's fields to it.
     fn read(&mut self, events: &str) -> Result<String, Problem> {
         let events: Vec<&RawValue> = serde_json::from_str(events)?;
         let mut expanded = Vec::with_capacity(events.len());
@@ -36,7 +37,7 @@ impl RecordReader {
             self.records.read(&mut event);
             self.seq = event.seq;
             expanded.push(if has_delta {
-                Cow::from(serde_json::to_string(&event)?)
+                Cow::from(replace_delta(text.get(), event.record.as_ref())?)
             } else {
                 Cow::from(text.get())
             });
@@ -67,5 +68,38 @@ impl RecordReader {
             }
         }
         self.read(&events)
+    }
+}
+
+/// Replaces the `changes` field of a stored event with `record`.
+fn replace_delta(event: &str, record: Option<&ObjectRecord>) -> Result<String, Problem> {
+    #[derive(Deserialize)]
+    struct Delta<'a> {
+        #[serde(borrow)]
+        changes: &'a RawValue,
+    }
+    let Delta { changes } = serde_json::from_str(event)?;
+    let record = match record {
+        Some(record) => format!(",\"record\":{}", serde_json::to_string(record)?),
+        None => String::new(),
+    };
+    Ok(event.replacen(&format!(",\"changes\":{changes}"), &record, 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_older_event_gains_its_record_and_no_other_field() {
+        let event = |last_field: &str| {
+            let head = r#""seq":1,"at_ms":1,"node":"account/a","lamport":1,"local_seq":1"#;
+            let kind = r#""kind":"message_sent","to":"lab","operation":"vote","summary":"YES""#;
+            format!("{{{head},{kind},{last_field}}}")
+        };
+        let record = serde_json::to_string(&ObjectRecord::Account(Default::default())).unwrap();
+        let (full, delta) = (event(&format!(r#""record":{record}"#)), event(r#""changes":{}"#));
+        let read = RecordReader::default().read(&format!("[{full},{delta}]"));
+        assert_eq!(read.unwrap(), format!("[{full},{full}]"));
     }
 }

@@ -75,7 +75,7 @@ pub fn rejection(log: &Playback, names: &Names, index: usize) -> Option<Rejectio
     let counterfactual = counterfactual(
         &event,
         log.time_ms(index),
-        params.unwrap_or_default(),
+        params.cloned().unwrap_or_default(),
         object,
         &rule,
         names,

@@ -105,9 +105,9 @@ impl Snapshot {
                     client.reads.clear();
                 }
                 client.activity = Activity::Waiting { on: to.clone() };
-                let token = params.as_ref().and_then(|params| params.token);
                 client.has_given_up &= operation != Verb::Acquire;
-                client.sent_token = token.filter(|token| token.get() > 0).or(client.sent_token);
+                client.sent_token =
+                    params.token.filter(|token| token.get() > 0).or(client.sent_token);
             }
             TraceKind::ReplyReceived { from, outcome, .. }
             | TraceKind::ReplyFailed { from, reason: outcome } => {

@@ -125,9 +125,7 @@ impl HostState {
             }
             TraceKind::RulesChanged { rules, .. } => self.rules = Arc::new(rules.clone()),
             TraceKind::ClockSet { offset_ms } => self.clock_offset_ms = *offset_ms,
-            TraceKind::FaultsSet { .. } => {
-                self.faults = event.kind.faults_in_force().unwrap_or_default();
-            }
+            TraceKind::FaultsSet { in_force, .. } => self.faults.clone_from(in_force),
             TraceKind::AlarmSuppressed => self.alarm_suppressed = true,
             TraceKind::AlarmResumed => self.alarm_suppressed = false,
             _ => {}

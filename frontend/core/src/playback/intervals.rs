@@ -129,7 +129,7 @@ impl Intervals {
             .faults_in_force()
             .into_iter()
             .flatten()
-            .any(|it| is_partition(&it) && it.message == "*");
+            .any(|it| is_partition(it) && it.message == "*");
         let takes_effect = |kind: &IntervalKind| match kind {
             IntervalKind::Partition(_) => is_total,
             // A participant that has committed votes yes again, without being in doubt.
@@ -254,8 +254,9 @@ fn begun_by(event: &TraceEvent, time_ms: u64) -> Vec<IntervalKind> {
         TraceKind::Crashed { .. } => IntervalKind::Down,
         TraceKind::Prepared { transaction, .. } => IntervalKind::Doubt(transaction.clone()),
         kind => {
-            let partitions = kind.faults_in_force().into_iter().flatten().filter(is_partition);
-            return partitions.map(|fault| IntervalKind::Partition(fault.from)).collect();
+            let partitions =
+                kind.faults_in_force().into_iter().flatten().filter(|it| is_partition(it));
+            return partitions.map(|fault| IntervalKind::Partition(fault.from.clone())).collect();
         }
     }]
 }

@@ -192,9 +192,7 @@ impl TestLab {
         let answer = self.world.answer(ticket)?;
         let from = sent.to.clone();
         let kind = match &answer {
-            Answer::Reply { reply, .. } => {
-                TraceKind::ReplyReceived { from, outcome: reply.code(), summary: reply.summary() }
-            }
+            Answer::Reply { reply, .. } => reply.received_from(from),
             Answer::Unavailable(reason) => {
                 TraceKind::ReplyFailed { from, reason: (*reason).into() }
             }

@@ -242,7 +242,7 @@ impl Notes {
 
 /// Whether a request resets the count, as `flush()` does.
 fn is_flush(sent: &TraceEvent) -> bool {
-    let TraceKind::RequestSent { params: Some(params), .. } = &sent.kind else { return false };
+    let TraceKind::RequestSent { params, .. } = &sent.kind else { return false };
     matches!(params.op, Some(Op::Put { .. }))
 }
 

@@ -45,7 +45,9 @@ impl Client {
     /// Uses up the next value if this event sends it, as a plain `lock` does by default. A Redlock
     /// attempt sends the same value to every server, and so counts once.
     pub(super) fn count_lock_value(&mut self, event: &TraceKind) {
-        let Some(value) = event.lock_value() else { return };
+        let Some(value) = event.request_params().and_then(|it| it.lock_value.as_ref()) else {
+            return;
+        };
         self.n_locks += u64::from(value.as_str() == self.lock_value(self.n_locks + 1));
     }
 

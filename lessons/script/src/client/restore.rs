@@ -119,7 +119,9 @@ impl Client {
 /// The lease in the response at `log[index]`. An API server logs neither reads nor no-op updates,
 /// so this searches its records for the response's version.
 fn returned_lease<'a>(log: &'a [TraceEvent], index: usize, server: &NodeId) -> Option<&'a Lease> {
-    let version = log[index].kind.lease_version()?;
+    let TraceKind::ReplyReceived { lease_version: Some(version), .. } = log[index].kind else {
+        return None;
+    };
     // Search backward first, because versions restart after a storage loss.
     let (before, after) = log.split_at(index);
     before.iter().rev().chain(after).find_map(|event| match &event.record {

@@ -29,7 +29,7 @@ impl ObjectFaults {
     /// Takes the next event of a log that is being restored.
     pub(super) fn replay(&mut self, event: &TraceEvent) {
         if let Some(faults) = event.kind.faults_in_force() {
-            self.0.insert(event.node.clone(), faults);
+            self.0.insert(event.node.clone(), faults.to_vec());
         } else if let (NodeId::Client(from), TraceKind::RequestSent { to, operation, .. }) =
             (&event.node, &event.kind)
         {

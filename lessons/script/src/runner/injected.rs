@@ -26,7 +26,7 @@ pub(super) fn shortest_delay_ms(script: &Script, log: &[TraceEvent]) -> u64 {
         }
     }
     for event in log {
-        if let TraceKind::FaultsSet { in_force: Some(faults), .. } = &event.kind {
+        if let TraceKind::FaultsSet { in_force: faults, .. } = &event.kind {
             shortest_ms =
                 faults.iter().filter_map(|fault| fault.delay_ms).fold(shortest_ms, u64::min);
         }

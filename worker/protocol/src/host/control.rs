@@ -135,7 +135,7 @@ impl<M: ObjectType> Host<M> {
         }
         let n_faults = faults.len() as u64;
         let summaries = faults.iter().map(Fault::summary).collect();
-        let kind = TraceKind::FaultsSet { faults: summaries, in_force: Some(faults.clone()) };
+        let kind = TraceKind::FaultsSet { faults: summaries, in_force: faults.clone() };
         self.record.faults = faults;
         Ok((kind, ControlReply::FaultsSet { n_faults }))
     }

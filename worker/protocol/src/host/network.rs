@@ -235,6 +235,7 @@ impl<M: ObjectType> Host<M> {
             to: to.clone(),
             operation: body.operation().into(),
             summary: body.summary_with_epoch(),
+            params: (&body).into(),
             reply_to: reply_to.clone(),
         };
         self.push(now_ms, Some(&message_id), kind, None, turn);

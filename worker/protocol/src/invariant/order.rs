@@ -36,10 +36,10 @@ impl Order {
         let untraced =
             |sent| Some(Update { client: NodeId::Client(sender_of(id)?), sent, value: None });
         let (key, update) = match &event.kind {
-            TraceKind::RequestSent { operation, .. }
+            TraceKind::RequestSent { operation, params, .. }
                 if operation == Verb::Write || operation == Verb::Apply =>
             {
-                let value = match event.kind.request_params()?.op {
+                let value = match params.op {
                     Some(Op::Put { value, .. }) => Some(value.get()),
                     _ => None,
                 };

@@ -12,11 +12,14 @@ mod text;
 mod code;
 mod open_enum;
 mod verb;
+mod message_params;
+mod upgrade;
 
 pub use code::Code;
 pub use kind::TraceKind;
+pub use message_params::MessageParams;
 pub use request_params::RequestParams;
-pub use text::{Annotation, MessageParams};
+pub use text::Annotation;
 pub use verb::Verb;
 
 /// The ID of a request and its response, such as `A.1732999.3`.

@@ -347,8 +347,7 @@ impl Message {
         }
     }
 
-    /// A short description: `PREPARE -$30`, `YES`, `COMMIT`. Stored logs contain it, and
-    /// [`TraceKind::message_params`](crate::trace::TraceKind::message_params) decodes it.
+    /// A short description: `PREPARE -$30`, `YES`, `COMMIT`.
     pub fn summary(&self) -> String {
         match self {
             Self::Prepare { delta, under: Some(Grant { token, .. }), .. } => {

@@ -53,7 +53,7 @@ pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> MapState 
 fn n_sold(counter: &NodeId, log: &Playback, cursor: usize) -> i64 {
     let (mut first, mut sales) = (None, Vec::new());
     for event in log.slice(0..cursor) {
-        let TraceKind::RequestSent { to, params: Some(params), .. } = &event.kind else { continue };
+        let TraceKind::RequestSent { to, params, .. } = &event.kind else { continue };
         match params.op.as_ref().filter(|_| to == counter) {
             Some(Op::Put { value, .. }) => first = first.or(Some(value.get())),
             Some(Op::Add { amount, .. }) => sales.push((&event.node, amount.get())),

@@ -39,9 +39,8 @@ impl History {
             match &event.kind {
                 TraceKind::RequestSent { .. } if event.node != *tool => history.has_operator = true,
                 TraceKind::RequestSent { to, operation, params, .. } => {
-                    let token = params.as_ref().and_then(|params| params.token);
-                    history.skips_lock |=
-                        operation == Verb::Write && token.is_none_or(|token| token.get() == 0);
+                    history.skips_lock |= operation == Verb::Write
+                        && params.token.is_none_or(|token| token.get() == 0);
                     history.bypasses_gateway |= to == lock && !has_route;
                     (has_route, history.is_tool_stuck) = (operation == Verb::Read, false);
                 }

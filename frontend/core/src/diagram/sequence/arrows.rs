@@ -290,9 +290,9 @@ impl<'a> Context<'a, '_> {
             return response.number.is_none();
         }
         let Fate::Arrived(arrival) = response.fate else { return false };
-        let params = self.log.at(response.message.sent).kind.message_params().unwrap_or_default();
+        let params = self.log.at(response.message.sent).kind.message_params();
         let is_news = match &response.message.operation {
-            Verb::Status => params.decision.is_some() || params.is_log_lost,
+            Verb::Status => params.is_some_and(|it| it.decision.is_some() || it.is_log_lost),
             operation => matches!(operation, Verb::Vote | Verb::Promise),
         };
         // An acknowledgment is no news, whenever it comes.

@@ -106,7 +106,7 @@ fn derived(row: &Row<'_>, snapshot: &Snapshot) -> String {
 /// What a message says: `write $95 · token 2`, `PREPARE -$30`.
 fn message(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
     match arrow.call.sent.kind.message_params() {
-        Some(params) => object_message(&arrow.call, &params, snapshot),
+        Some(params) => object_message(&arrow.call, params, snapshot),
         None => client_request(&arrow.call, arrow.legs[0].result, snapshot),
     }
 }
@@ -228,15 +228,13 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
     use TraceKind::*;
     let result = result.map(|result| &result.kind);
     let (summary, params) = match &call.sent.kind {
-        sent @ RequestSent { summary, .. } => {
-            (summary.clone(), sent.request_params().unwrap_or_default())
-        }
+        RequestSent { summary, params, .. } => (summary.clone(), params.clone()),
         first => {
             let (_, summary, params) = infer_request(result.unwrap_or(first));
             (summary, params)
         }
     };
-    let RequestParams { token, key, op, legs } = params;
+    let RequestParams { token, key, value, op, legs, .. } = params;
     // Token 0 means that the client has none.
     let token = token.filter(|token| token.get() > 0 && !snapshot.emphasis.hides_tokens);
     let with_token = |name: &str| match token {
@@ -247,7 +245,7 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
         Some(
             WriteApplied { value, .. } | WriteAdmitted { value, .. } | WriteRefused { value, .. },
         ) => Some(*value),
-        _ => call.sent.kind.written_value(),
+        _ => value,
     };
     match (call.operation, result) {
         (Verb::Write, _) => match key.zip(value) {

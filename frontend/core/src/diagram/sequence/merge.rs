@@ -198,19 +198,12 @@ fn join_members<'a>(earlier: &mut Row<'a>, row: &Row<'a>, snapshot: &Snapshot) -
 
 fn is_same_message(a: &Arrow<'_>, b: &Arrow<'_>) -> bool {
     let is_plain = |arrow: &Arrow<'_>| arrow.part != Part::Departure && arrow.departure.is_none();
-    let contents = |arrow: &Arrow<'_>| {
-        let sent = &arrow.call.sent.kind;
-        (
-            sent.message_params(),
-            sent.request_params(),
-            sent.written_value(),
-            arrow.call.is_duplicate,
-        )
-    };
     is_plain(a)
         && is_plain(b)
         && (a.part, a.call.operation) == (b.part, b.call.operation)
-        && contents(a) == contents(b)
+        && a.call.is_duplicate == b.call.is_duplicate
+        && a.call.sent.kind.message_params() == b.call.sent.kind.message_params()
+        && a.call.sent.kind.request_params() == b.call.sent.kind.request_params()
 }
 
 fn is_same_note(a: &Note<'_>, b: &Note<'_>) -> bool {

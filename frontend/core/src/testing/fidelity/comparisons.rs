@@ -69,7 +69,7 @@ impl Conditions {
                 TraceKind::RequestSent { to, operation, params, .. } => {
                     is_early = false;
                     found.objects.insert(to.clone());
-                    if let Some(key) = params.as_ref().and_then(|params| params.key.clone())
+                    if let Some(key) = params.key.clone()
                         && operation == Verb::Write
                         && !is_setup
                     {

@@ -7,7 +7,10 @@ use serde::Serialize;
 use strum::IntoStaticStr;
 
 use super::client_lifecycle::ClientLifecycle;
-use super::{Code, CrashPoint, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage, Verb};
+use super::{
+    Code, CrashPoint, DeliveryMode, GrantedBy, MessageId, MessageParams, RequestParams, Storage,
+    Verb,
+};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::invariant::StatedRule;
@@ -16,8 +19,15 @@ use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
 use crate::transaction::{Decision, Grant, Leg};
 
+/// Like `DeserializeTagged`, and fills in the fields that an event has only as text.
+macro_rules! DeserializeUpgraded {
+    ($($item:tt)*) => {
+        DeserializeTagged! { @upgrade(super::upgrade::fill_in) $($item)* }
+    };
+}
+
 /// An event's type and its type-specific fields.
-#[macro_rules_derive(DeserializeTagged!)]
+#[macro_rules_derive(DeserializeUpgraded!)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[derive(IntoStaticStr)]
@@ -32,9 +42,8 @@ pub enum TraceKind {
         operation: Verb,
         summary: String,
         /// The request's main parameters. Absent in logs from earlier releases.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(rename = "asked")]
-        params: Option<RequestParams>,
+        #[serde(rename = "asked", default, deserialize_with = "crate::json::default_if_null")]
+        params: RequestParams,
     },
     /// The network dropped the request.
     RequestDropped {
@@ -54,6 +63,9 @@ pub enum TraceKind {
         from: NodeId,
         outcome: Code,
         summary: String,
+        /// The version of the Kubernetes Lease in the response.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lease_version: Option<u64>,
     },
     /// The network dropped the response.
     ReplyDropped {
@@ -573,6 +585,9 @@ pub enum TraceKind {
         to: NodeId,
         operation: Verb,
         summary: String,
+        /// The message's contents. Absent in logs from earlier releases.
+        #[serde(default)]
+        params: MessageParams,
         /// The message that this one responds to.
         #[serde(skip_serializing_if = "Option::is_none")]
         reply_to: Option<MessageId>,
@@ -663,8 +678,8 @@ pub enum TraceKind {
     FaultsSet {
         faults: Vec<String>,
         /// The active faults as structured data. Absent in logs from earlier releases.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        in_force: Option<Vec<Fault>>,
+        #[serde(default)]
+        in_force: Vec<Fault>,
     },
     AlarmSuppressed,
     AlarmResumed,
@@ -713,5 +728,20 @@ impl TraceKind {
     /// Whether a resource or a shard changed a value.
     pub fn is_update(&self) -> bool {
         matches!(self, Self::WriteApplied { .. } | Self::OperationApplied { .. })
+    }
+
+    /// The parameters of a `RequestSent` event; `None` for any other event.
+    pub const fn request_params(&self) -> Option<&RequestParams> {
+        if let Self::RequestSent { params, .. } = self { Some(params) } else { None }
+    }
+
+    /// The contents of a `MessageSent` event's message; `None` for any other event.
+    pub const fn message_params(&self) -> Option<&MessageParams> {
+        if let Self::MessageSent { params, .. } = self { Some(params) } else { None }
+    }
+
+    /// The active faults after a `FaultsSet` event; `None` for any other event.
+    pub fn faults_in_force(&self) -> Option<&[Fault]> {
+        if let Self::FaultsSet { in_force, .. } = self { Some(in_force) } else { None }
     }
 }

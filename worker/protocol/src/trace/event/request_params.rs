@@ -16,6 +16,12 @@ pub struct RequestParams {
     /// The key to read or write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Label>,
+    /// The value to write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<i64>,
+    /// The value that identifies an attempt to lock a server.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lock_value: Option<Label>,
     /// The shard operation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub op: Option<Op>,

@@ -1,21 +1,11 @@
-//! The only code that reads data out of an event's display text.
-//!
-//! A stored event or a client's event may hold some data only as text: a step as `step: first`, or
-//! a request's token inside its summary. The accessors here prefer the structured field, and parse
-//! the text if it is missing, so callers see one shape. [`summary`] decodes the data that has no
-//! structured field.
+//! Reads a note's meaning from its fields, or else from its text.
 
-mod summary;
-
-pub use summary::MessageParams;
-
-use super::request_params::RequestParams;
 use super::{Code, TraceKind};
-use crate::control::{Fault, FaultAction};
-use crate::ids::{FencingToken, Label, Value};
-use crate::shard::Op;
-use crate::transaction::{Leg, Legs};
 
+/// Stored logs contain this text, so it must not change.
+const DIVERGENCE: &str = "Off script. ";
+const LEADS: &str = " leads ";
+const NO_ROUTE: &str = "there is no way through ";
 const STEP: &str = "step: ";
 const VARIANT: &str = "variant: ";
 /// The `outcome` of a note whose text must not be parsed.
@@ -127,68 +117,41 @@ impl TraceKind {
         }
     }
 
-    /// The parameters of a `RequestSent` event; `None` for any other event.
-    pub fn request_params(&self) -> Option<RequestParams> {
-        let Self::RequestSent { summary, params, .. } = self else { return None };
-        Some(params.clone().unwrap_or_else(|| parse_params(summary)))
+    /// The note of a candidate that has seen another leader.
+    pub fn leader_seen(leader: &str, lease: &str) -> Self {
+        Self::noted_with_outcome(format!("{leader}{LEADS}{lease}"), "follows")
     }
 
-    /// The active faults after a `FaultsSet` event; `None` for any other event.
-    pub fn faults_in_force(&self) -> Option<Vec<Fault>> {
-        let Self::FaultsSet { faults, in_force } = self else { return None };
-        let parse_summaries = || faults.iter().filter_map(|summary| parse_fault(summary)).collect();
-        Some(in_force.clone().unwrap_or_else(parse_summaries))
+    /// The leader and the Lease in a [`Self::leader_seen`] note.
+    pub fn seen_leader(&self) -> Option<(&str, &str)> {
+        self.note_with_conclusion("follows")?.rsplit_once(LEADS)
     }
-}
 
-/// Parses a summary such as `write balance = 95 · token 33`, `add a + 5` or
-/// `run alice -30, bob +30`.
-fn parse_params(summary: &str) -> RequestParams {
-    let words: Vec<&str> = summary.split(' ').collect();
-    let token = words
-        .iter()
-        .position(|word| *word == "token")
-        .and_then(|at| FencingToken::try_from(words.get(at + 1)?.parse::<u64>().ok()?).ok());
-    let op = match words[..] {
-        [verb @ ("put" | "add"), key, _, number] => parse_op(verb, key, number),
-        _ => None,
-    };
-    let key = match words[..] {
-        ["write" | "read", key, ..] => Label::try_from(key).ok(),
-        _ => None,
-    };
-    let legs = summary.strip_prefix("run ").and_then(|legs| {
-        let legs = legs.split(", ").map(parse_leg).collect::<Option<Vec<_>>>()?;
-        Legs::try_from(legs).ok()
-    });
-    RequestParams { token, key, op, legs }
-}
+    /// The note of a client whose request has no route through `gateway`.
+    pub fn route_missing(gateway: &str) -> Self {
+        Self::noted_with_outcome(format!("{NO_ROUTE}{gateway}"), "no_route")
+    }
 
-fn parse_op(verb: &str, key: &str, number: &str) -> Option<Op> {
-    let key = Label::try_from(key).ok()?;
-    let number = Value::try_from(number.parse::<i64>().ok()?).ok()?;
-    Some(if verb == "put" {
-        Op::Put { key, value: number }
-    } else {
-        Op::Add { key, amount: number }
-    })
-}
+    /// The gateway in a [`Self::route_missing`] note.
+    pub fn missing_route(&self) -> Option<&str> {
+        self.note_with_conclusion("no_route")?.strip_prefix(NO_ROUTE)
+    }
 
-/// Parses a leg such as `alice -30`.
-fn parse_leg(text: &str) -> Option<Leg> {
-    let (account, delta) = text.split_once(' ')?;
-    let delta = Value::try_from(delta.parse::<i64>().ok()?).ok()?;
-    Some(Leg { account: account.try_into().ok()?, delta })
-}
+    /// The text of the note that records why a run no longer matches its script.
+    pub fn divergence_text(reason: &str) -> String {
+        format!("{DIVERGENCE}{reason}")
+    }
 
-/// Parses a summary such as `unreachable: * from B, once`. Only the message and the sender of an
-/// `unreachable` fault are recovered, because readers of old logs need nothing else.
-fn parse_fault(text: &str) -> Option<Fault> {
-    let message = text.strip_prefix("unreachable: ")?;
-    let message = message.split(", ").next()?;
-    let (message, from) = message.split_once(" from ").unwrap_or((message, ""));
-    let from = Label::try_from(from).ok();
-    Some(Fault { from, ..Fault::new(FaultAction::Unreachable, message) })
+    /// The reason in a note that has a [`Self::divergence_text`].
+    pub fn divergence(&self) -> Option<&str> {
+        let Self::Noted { text, .. } = self else { return None };
+        text.strip_prefix(DIVERGENCE).filter(|_| !self.is_verbatim())
+    }
+
+    fn note_with_conclusion(&self, conclusion: &str) -> Option<&str> {
+        let Self::Noted { text, .. } = self else { return None };
+        (self.conclusion() == Some(conclusion.into())).then_some(text)
+    }
 }
 
 #[cfg(test)]
@@ -215,39 +178,13 @@ mod tests {
     }
 
     #[test]
-    fn structured_fields_take_precedence_over_text() {
-        let begun = read(r#"{"kind":"noted","text":"The first one","step":"first"}"#);
-        assert_eq!(begun.step(), Some("first"));
-        let sent = r#"{"kind":"request_sent","to":"lease/a","operation":"renew",
-            "summary":"keep token 4 please","asked":{"token":5}}"#;
-        let token = read(sent).request_params().and_then(|params| params.token);
-        assert_eq!(token.map(FencingToken::get), Some(5));
-    }
-
-    #[test]
-    fn request_params_are_parsed_from_the_summary() {
-        let params = |summary: &str| {
-            let sent = format!(
-                r#"{{"kind":"request_sent","to":"lease/a","operation":"x","summary":"{summary}"}}"#
-            );
-            read(&sent).request_params().expect("a request")
-        };
-        let write = params("write balance = 95 · token 33");
-        assert_eq!(write.token.map(FencingToken::get), Some(33));
-        assert_eq!(write.key.as_ref().map(Label::as_str), Some("balance"));
-        let Some(Op::Add { key, amount }) = params("add a + 5").op else { panic!("an addition") };
-        assert_eq!((key.as_str(), amount.get()), ("a", 5));
-        let legs = params("run alice-2 -30, bob +30").legs.expect("two legs");
-        assert_eq!(legs.as_slice()[0].account.as_str(), "alice-2");
-        assert_eq!(params("acquire for 2 s"), RequestParams::default());
-        assert_eq!(params("run alice"), RequestParams::default());
-    }
-
-    #[test]
-    fn a_partition_is_parsed_from_the_fault_summary() {
-        let set = read(r#"{"kind":"faults_set","faults":["unreachable: * from B, once","x"]}"#);
-        let faults = set.faults_in_force().expect("faults");
-        let [Fault { from: Some(from), message, .. }] = &faults[..] else { panic!("{faults:?}") };
-        assert_eq!((from.as_str(), message.as_str()), ("B", "*"));
+    fn notes_survive_their_text() {
+        assert_eq!(
+            TraceKind::leader_seen("a leads b", "jobs").seen_leader(),
+            Some(("a leads b", "jobs"))
+        );
+        assert_eq!(TraceKind::route_missing("gateway").missing_route(), Some("gateway"));
+        assert_eq!(TraceKind::noted(TraceKind::divergence_text("Why.")).divergence(), Some("Why."));
+        assert_eq!(TraceKind::noted("B leads jobs".to_owned()).seen_leader(), None);
     }
 }

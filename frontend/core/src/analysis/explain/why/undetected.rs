@@ -94,18 +94,21 @@ fn last_change(history: History<'_>, index: usize) -> Option<Answer> {
     }
     let previous = history.previous(index, TraceKind::is_update)?;
     let other = history.client(previous);
-    let answer = match history.kind(history.log.trip(index)?.message.sent).request_params()?.op? {
-        Op::Put { .. } => Answer::new(format!(
-            "{client} sent a new total instead of a change. {} stored it in place of the \
+    let answer =
+        match history.kind(history.log.trip(index)?.message.sent).request_params()?.op.as_ref()? {
+            Op::Put { .. } => Answer::new(format!(
+                "{client} sent a new total instead of a change. {} stored it in place of the \
              value that had {other}'s update.",
-            capitalize(&object)
-        )),
-        _ => Answer::new(format!(
-            "{other} and {client} each sent the operation, with no idempotency key in common. \
+                capitalize(&object)
+            )),
+            _ => Answer::new(format!(
+                "{other} and {client} each sent the operation, with no idempotency key in common. \
              {} knows nothing about their locks, so it applied both.",
-            capitalize(&object)
-        ))
-        .citing([previous, index].into_iter().filter_map(|at| Some(history.lock_of(at)?.start))),
-    };
+                capitalize(&object)
+            ))
+            .citing(
+                [previous, index].into_iter().filter_map(|at| Some(history.lock_of(at)?.start)),
+            ),
+        };
     Some(answer.citing([previous, index]))
 }

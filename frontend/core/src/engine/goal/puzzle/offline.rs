@@ -39,7 +39,7 @@ fn judge(events: &[TraceEvent]) -> Judgment {
         (0, false, None, Vec::new());
     for event in events {
         match &event.kind {
-            TraceKind::RequestSent { params: Some(params), .. } => latest = params.op.as_ref(),
+            TraceKind::RequestSent { params, .. } => latest = params.op.as_ref(),
             TraceKind::OperationApplied { .. } if event.node.name() == "shard-a" => {
                 applied.extend(latest);
                 status = "counted";

@@ -90,7 +90,7 @@ impl<'a> Books<'a> {
     fn observe(&mut self, event: &'a TraceEvent, program: &Program) {
         use TraceKind::*;
         if matches!(event.kind, Crashed { .. })
-            || event.kind.faults_in_force().iter().flatten().any(is_partition)
+            || event.kind.faults_in_force().into_iter().flatten().any(is_partition)
         {
             self.has_outage_failed_line = false;
         }
@@ -308,8 +308,9 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         format!("${} {}", amounts[0].abs(), if amounts[0] < 0 { "debit" } else { "deposit" });
     let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
     let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
-    let is_cut =
-        |name| partitions.iter().flatten().any(|it| it.from.as_ref().unwrap().as_str() == name);
+    let is_cut = |name| {
+        partitions.into_iter().flatten().any(|it| it.from.as_ref().unwrap().as_str() == name)
+    };
     let is_down = |name| super::is_down(world, name);
     let has_outage = is_down("lock") || is_down("ledger");
     let is_stopped = |index: usize| books.clients[index].is_paused || is_cut(NAMES[index]);

@@ -16,7 +16,11 @@ use crate::playback::{Tone, is_partition};
 
 fn is_cut(world: &World, id: &str) -> bool {
     let own = world.log().iter().rev().filter(|event| event.node.name() == id);
-    own.filter_map(|event| event.kind.faults_in_force()).next().iter().flatten().any(is_partition)
+    own.filter_map(|event| event.kind.faults_in_force())
+        .next()
+        .into_iter()
+        .flatten()
+        .any(is_partition)
 }
 
 fn is_payer(events: &[&TraceEvent], id: &str) -> bool {
