@@ -23,7 +23,7 @@ use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
-use protocol::trace::{Code, MessageId, TraceEvent, TraceKind};
+use protocol::trace::{Code, Marker, MessageId, TraceEvent, TraceKind};
 use protocol::transaction::account::AccountReply;
 
 use crate::{MessageFault, Term};
@@ -303,8 +303,8 @@ impl Client {
     }
 
     /// Logs an outcome that the client determined locally.
-    pub fn log_local_outcome(&mut self, now_ms: u64, text: String, outcome: &str) {
-        self.log_event(now_ms, None, TraceKind::noted_with_outcome(text, outcome));
+    pub fn log_local_outcome(&mut self, now_ms: u64, text: String, outcome: Code) {
+        self.log_event(now_ms, None, TraceKind::noted(text, Marker::Check(outcome)));
     }
 
     /// How long the lease lasts by one of the client's clocks, if the client believes that it holds it.
@@ -331,7 +331,7 @@ impl Client {
             };
             let text =
                 format!("by its {clock}, {} holds lease {lease} for another {left}", self.name);
-            self.log_local_outcome(now_ms, text, "valid");
+            self.log_local_outcome(now_ms, text, Code::Valid);
             return Outcome::Checked(&Code::Valid);
         }
         let summary = format!("lease {lease} has expired by its {clock}");

@@ -50,7 +50,7 @@ use std::rc::Rc;
 use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::object::Request;
-use protocol::trace::{Annotation, Code, TraceEvent, TraceKind};
+use protocol::trace::{Code, Marker, TraceEvent, TraceKind};
 
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
@@ -134,9 +134,8 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Resumes a run from the end of `log`, in the variant and on the time that the log records.
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
-        let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.annotation());
-        let chosen = remarks_newest_first().find_map(|remark| match remark {
-            Annotation::Variant(id) => Some(id),
+        let chosen = log.iter().rev().find_map(|event| match event.kind.marker()? {
+            Marker::Variant(id) => Some(id.as_str()),
             _ => None,
         });
         let variant = chosen.unwrap_or(script.default_variant()).to_owned();

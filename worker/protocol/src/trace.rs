@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
 pub use event::{
-    Annotation, Code, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, MessageParams,
+    Code, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, Marker, MessageId, MessageParams, Note,
     RequestParams, Storage, TraceKind, Verb, sender_of,
 };
 pub(crate) use event::{client_lifecycle, decided};

@@ -8,7 +8,7 @@ use protocol::api::EventReport;
 use protocol::host::Envelope;
 use protocol::ids::{Label, MAX_SAFE_INTEGER, NodeId};
 use protocol::object::Request;
-use protocol::trace::{NOTE_LENGTH_MAX, TraceEvent, TraceKind};
+use protocol::trace::{NOTE_LENGTH_MAX, Note, TraceEvent, TraceKind};
 
 use crate::http::body;
 use crate::problem::Problem;
@@ -90,7 +90,7 @@ fn check_event(event: &TraceEvent) -> Result<(), String> {
     }
     match &event.kind {
         TraceKind::RuleStated { rule } => rule.problem().map_or(Ok(()), Err),
-        TraceKind::Noted { text, .. } if text.chars().count() > NOTE_LENGTH_MAX => {
+        TraceKind::Noted(Note { text, .. }) if text.chars().count() > NOTE_LENGTH_MAX => {
             let length = text.chars().count();
             Err(format!("`text` has {length} characters: use at most {NOTE_LENGTH_MAX}."))
         }

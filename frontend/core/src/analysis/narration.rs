@@ -5,7 +5,7 @@
 //! describes the events that are specific to one kind of object.
 
 use protocol::ids::{Label, NodeId, ObjectKind};
-use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{Marker, TraceEvent, TraceKind, sender_of};
 use script::rule_formula;
 use script::runner::experiment::is_experiment;
 
@@ -82,14 +82,17 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
             let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "An" } else { "A" };
             format!("{article} {kind} is added: `{name}`.")
         }
-        _ => match kind.annotation()? {
-            Annotation::Step(step) if is_experiment(step) => "An experiment begins.".to_owned(),
-            Annotation::Step(step) => format!("Step: `{}`.", literal(step)),
+        TraceKind::Noted(note) => match &note.marker {
+            Marker::Step { id: step, .. } if is_experiment(step) => {
+                "An experiment begins.".to_owned()
+            }
+            Marker::Step { id: step, .. } => format!("Step: `{}`.", literal(step)),
             // The script has no variants.
-            Annotation::Variant("") => "The scenario is set up.".to_owned(),
-            Annotation::Variant(variant) => format!("Variant: `{}`.", literal(variant)),
-            Annotation::Text(text) => format!("Note: {}", literal(text)),
+            Marker::Variant(variant) if variant.is_empty() => "The scenario is set up.".to_owned(),
+            Marker::Variant(variant) => format!("Variant: `{}`.", literal(variant)),
+            _ => format!("Note: {}", literal(&note.text)),
         },
+        _ => return None,
     };
     Some(text)
 }

@@ -1,7 +1,7 @@
 //! A client's card and notes in the diagram.
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::TraceKind;
+use protocol::trace::{Marker, TraceKind};
 
 use super::card::{Card, Moment};
 use crate::playback::{Activity, Client, Code, Object, Snapshot, Tone};
@@ -26,9 +26,11 @@ pub fn note(event: &TraceKind) -> Option<String> {
         TraceKind::BeliefLost { .. } if Code::of(event) == Code::Deadline => {
             "checks its lease: expired".to_owned()
         }
-        TraceKind::Noted { .. } => match event.conclusion()? {
+        _ if let Some(Marker::Follows { leader, .. }) = event.marker() => {
+            format!("sees that {leader} leads")
+        }
+        TraceKind::Noted(_) => match event.conclusion()? {
             Code::Valid => "checks its lease: valid".to_owned(),
-            Code::Follows => format!("sees that {} leads", event.seen_leader()?.0),
             Code::NoRoute => "finds no route".to_owned(),
             _ => return None,
         },

@@ -184,6 +184,17 @@ fn the_calls_list_exactly_the_outcomes_of_their_response_types() {
 }
 
 #[test]
+fn a_clients_note_has_flat_fields_and_needs_only_text() {
+    let document = document();
+    let kinds = document["components"]["schemas"]["ClientEvent"]["oneOf"].as_array().unwrap();
+    let note = kinds.iter().find(|it| it["properties"]["kind"]["const"] == "noted").unwrap();
+    assert_eq!(note["required"], json!(["kind", "text"]));
+    for field in ["step", "variant", "outcome", "program"] {
+        assert!(note["properties"][field].is_object(), "{field}: {note}");
+    }
+}
+
+#[test]
 fn schemas_match_the_servers_validation() {
     let schemas = &document()["components"]["schemas"];
     for (pointer, expected) in [

@@ -8,7 +8,7 @@
 use frontend_core::playback::Playback;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::trace::{Annotation, TraceKind};
+use protocol::trace::{Marker, TraceKind};
 
 use super::{CursorTarget, LabView};
 use crate::browser::screen::prefers_reduced_motion;
@@ -212,7 +212,7 @@ fn display_ms(log: &Playback, index: usize) -> f64 {
             0.0
         }
         kind if kind.is_time_marker() => log.drain_ms(index).unwrap_or(0) as f64,
-        TraceKind::Noted { .. } if !is_text(&event.kind) => 0.0,
+        kind if matches!(kind.marker(), Some(Marker::Step { .. } | Marker::Variant(_))) => 0.0,
         // A message is animated when it is delivered or held.
         TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0.0,
         TraceKind::RequestSent { .. } | TraceKind::MessageDelivered { .. } => MESSAGE_MS,
@@ -223,9 +223,4 @@ fn display_ms(log: &Playback, index: usize) -> f64 {
         _ if event.decided_by.is_some() => DECISION_MS,
         _ => OTHER_MS,
     }
-}
-
-/// Whether a remark is text for the reader, as opposed to a step marker.
-fn is_text(remark: &TraceKind) -> bool {
-    matches!(remark.annotation(), Some(Annotation::Text(_)))
 }

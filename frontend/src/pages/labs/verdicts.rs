@@ -4,7 +4,7 @@ use frontend_core::playback::Playback;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::mistake::{Mistake, Mistakes, Tally};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{Marker, TraceEvent};
 use protocol::trial::{self, Fact, Outcome, Verdict};
 
 use crate::client::lab_view::LabView;
@@ -110,7 +110,7 @@ pub(super) fn Results(
 /// The verdict of a trial, if one ran in this lab and has finished.
 fn trial_verdict(log: &Playback) -> Option<Verdict> {
     let is_trial_event =
-        |event: &TraceEvent| matches!(event.kind, TraceKind::Noted { program: Some(_), .. });
+        |event: &TraceEvent| matches!(event.kind.marker(), Some(Marker::Program { .. }));
     let events = || (0..log.len()).filter_map(|index| log.event(index));
     if !events().any(is_trial_event) {
         return None;

@@ -6,7 +6,7 @@
 use protocol::fence::{FenceReply, Read};
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::object::{Reply, Request};
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, Marker, TraceKind};
 
 use super::Runner;
 use crate::client::Outcome;
@@ -33,9 +33,9 @@ impl<D: Driver + 'static> Runner<D> {
                 }
                 TraceKind::route_missing(gateway.as_str())
             }
-            _ => TraceKind::noted_with_outcome(
+            _ => TraceKind::noted(
                 format!("the request fails, because the route could not be read from {gateway}"),
-                Outcome::NoRoute.word(),
+                Marker::Check(Code::NoRoute),
             ),
         };
         let now_ms = self.driver.now_ms();

@@ -41,9 +41,9 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
-    /// Appends a note to the lab's log, without recording it in the script.
-    pub async fn note(&mut self, text: String) -> Result<(), DriverError> {
-        self.queue_lab_event(TraceKind::noted(text));
+    /// Logs why the run no longer matches its script.
+    pub async fn log_divergence(&mut self, reason: &str) -> Result<(), DriverError> {
+        self.queue_lab_event(TraceKind::diverged(reason));
         self.flush(None).await
     }
 

@@ -208,7 +208,7 @@ fn an_unreachable_gateway_is_not_reported_as_having_no_route() {
     let world = driver.world();
     let last = &world.log().last().unwrap().kind;
     assert!(
-        matches!(last, TraceKind::Noted { text, .. } if text.contains("could not be read")),
+        matches!(last, TraceKind::Noted(note) if note.text.contains("could not be read")),
         "{last:?}"
     );
 }

@@ -8,7 +8,7 @@ use crate::ids::Label;
 mod request_params;
 mod kind;
 pub(crate) mod client_lifecycle;
-mod text;
+mod note;
 mod code;
 mod open_enum;
 mod verb;
@@ -18,8 +18,8 @@ mod upgrade;
 pub use code::Code;
 pub use kind::TraceKind;
 pub use message_params::MessageParams;
+pub use note::{Marker, Note};
 pub use request_params::RequestParams;
-pub use text::Annotation;
 pub use verb::Verb;
 
 /// The ID of a request and its response, such as `A.1732999.3`.

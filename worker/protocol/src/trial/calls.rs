@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use super::{ClientLifecycle, Task};
 use crate::ids::NodeId;
-use crate::trace::{Code, Verb, sender_of};
+use crate::trace::{Code, Marker, Verb, sender_of};
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 
 /// The result of a request, as its sender saw it.
@@ -46,8 +46,8 @@ pub(super) enum Exit<'a> {
 }
 
 impl<'a> Exit<'a> {
-    fn new(code: Option<i64>, outcome: Option<&'a str>) -> Self {
-        match (code, outcome) {
+    fn new(code: Option<i64>, cause: Option<&'a str>) -> Self {
+        match (code, cause) {
             (_, Some("start_timeout")) => Self::StartTimeout,
             (_, Some(signal)) if signal.starts_with("SIG") => Self::Signal(signal),
             (Some(code), _) => Self::Code(code),
@@ -95,19 +95,20 @@ impl<'a> Trial<'a> {
         let mut calls: Vec<Call<'a>> = Vec::new();
         for event in events {
             match &event.kind {
-                TraceKind::Noted {
-                    program: Some(ClientLifecycle::Begun { task, n_times }),
+                kind if let Some(Marker::Program {
+                    lifecycle: ClientLifecycle::Begun { task, n_times },
                     ..
-                } => {
+                }) = kind.marker() =>
+                {
                     assignment = Some((*task, *n_times));
                     ends.insert(&event.node, None);
                 }
-                TraceKind::Noted {
-                    program: Some(ClientLifecycle::Ended { code, has_met }),
-                    outcome,
-                    ..
-                } => {
-                    let exit = Exit::new(*code, outcome.as_deref());
+                kind if let Some(Marker::Program {
+                    lifecycle: ClientLifecycle::Ended { code, has_met },
+                    cause,
+                }) = kind.marker() =>
+                {
+                    let exit = Exit::new(*code, cause.as_deref());
                     ends.insert(&event.node, Some(End { exit, was_fault_triggered: *has_met }));
                 }
                 TraceKind::RequestSent { to, operation, .. } => {

@@ -1,6 +1,6 @@
 //! Describes clients' actions, and network faults in their requests.
 
-use protocol::trace::TraceKind;
+use protocol::trace::{Marker, TraceKind};
 
 use crate::playback::{Code, Names};
 use crate::wording::{literal, span};
@@ -94,14 +94,14 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
         TraceKind::ClientRefrained { summary } => {
             format!("Client {name} skips a request because its own deadline has passed: {summary}.")
         }
-        TraceKind::Noted { text, .. } => match (kind.seen_leader(), kind.missing_route()) {
-            (Some((leader, lease)), _) => {
+        TraceKind::Noted(note) => match &note.marker {
+            Marker::Follows { leader, lease } => {
                 format!("Client {name} sees that {} leads `{lease}`.", literal(leader))
             }
-            (_, Some(gateway)) => {
+            Marker::NoRoute(gateway) => {
                 format!("Client {name}'s request fails, because `{gateway}` has no route.")
             }
-            _ => format!("Client {name}: {}.", literal(text)),
+            _ => format!("Client {name}: {}.", literal(&note.text)),
         },
         _ => return None,
     };

@@ -5,7 +5,7 @@
 
 use lessons::lesson::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{TraceKind, Verb};
+use protocol::trace::{Marker, TraceKind, Verb};
 
 use super::{Link, MapState, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, Tone};
@@ -51,7 +51,7 @@ impl History {
                 TraceKind::WriteRefused { .. } | TraceKind::ReplyFailed { .. } => {
                     history.is_tool_stuck = true;
                 }
-                kind if kind.missing_route().is_some() => {
+                kind if matches!(kind.marker(), Some(Marker::NoRoute(_))) => {
                     (has_route, history.is_tool_stuck) = (false, true);
                     history.has_lacked_route = true;
                 }

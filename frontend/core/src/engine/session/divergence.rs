@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use lessons::lesson::Lesson;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{Code, TraceEvent, TraceKind};
+use protocol::trace::{Code, Marker, TraceEvent};
 use script::client::Outcome;
 use script::driver::Driver;
 use script::runner::{Check, CommandReport, Runner, StepReport};
@@ -39,7 +39,7 @@ pub fn answer_key(lesson: &Lesson) -> AnswerKey {
 
 /// The recorded reason, if this event is a divergence note.
 pub fn reason(event: &TraceEvent) -> Option<&str> {
-    event.kind.divergence()
+    if let Marker::Divergence(reason) = event.kind.marker()? { Some(reason) } else { None }
 }
 
 /// Finds the first divergence note. `step_starts` holds the index of each step's first event.
@@ -55,9 +55,8 @@ pub fn find<'a>(
 
 /// Appends a divergence note to the lab's log.
 pub async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: &str) {
-    let note = TraceKind::divergence_text(reason);
     // If sending fails, the runner keeps the note and sends it with its next request.
-    let _ = runner.note(note).await;
+    let _ = runner.log_divergence(reason).await;
 }
 
 /// Describes a step's first failed check, or else an outcome that contradicts the right answer.

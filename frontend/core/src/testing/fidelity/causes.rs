@@ -186,7 +186,7 @@ fn no_two_attempts_share_their_code_and_their_run() {
     let mut runs = Vec::new();
     for story in attempts() {
         let log = story.run_to_end().log();
-        let events = log.events().filter(|event| event.kind.annotation().is_none());
+        let events = log.events().filter(|event| event.kind.marker().is_none());
         let run: Vec<_> = events.map(|event| (event.node.clone(), event.kind.clone())).collect();
         let run = (run, story.lesson.focus[0].listings.clone());
         assert!(!runs.contains(&run), "{}", story.name());

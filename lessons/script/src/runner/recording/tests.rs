@@ -4,7 +4,7 @@ use std::task::{Context, Waker};
 use protocol::control::{Control, Crash};
 use protocol::ids::ObjectKind;
 use protocol::rules::{Preset, RuleValue};
-use protocol::trace::{Annotation, CrashPoint, NOTE_LENGTH_MAX};
+use protocol::trace::{CrashPoint, Marker, NOTE_LENGTH_MAX};
 
 use super::*;
 use crate::runner::experiment;
@@ -148,14 +148,14 @@ fn a_failed_declaration_leaves_the_name_free() {
 
 #[test]
 fn a_note_stays_a_note_whatever_its_text() {
-    let divergence = TraceKind::divergence_text("no reason");
-    for text in ["step: two", "variant: b", "by its own clock", "there is no way out", &divergence]
+    for text in
+        ["step: two", "variant: b", "by its own clock", "there is no way out", "Off script. x"]
     {
         let (mut runner, driver) = recording_at(0);
         block_on(runner.perform(Command::Note(text.to_owned()))).unwrap();
         let note = driver.world().log().last().unwrap().kind.clone();
-        assert_eq!(note.annotation(), Some(Annotation::Text(text)));
-        assert_eq!((note.conclusion(), note.divergence()), (None, None), "{text}");
+        assert_eq!(note, TraceKind::noted(text.to_owned(), Marker::Verbatim));
+        assert_eq!(note.conclusion(), None, "{text}");
     }
 }
 

@@ -6,10 +6,9 @@
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::client_lifecycle::ClientLifecycle;
 use super::{
-    Code, CrashPoint, DeliveryMode, GrantedBy, MessageId, MessageParams, RequestParams, Storage,
-    Verb,
+    Code, CrashPoint, DeliveryMode, GrantedBy, MessageId, MessageParams, Note, RequestParams,
+    Storage, Verb,
 };
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
@@ -701,22 +700,7 @@ pub enum TraceKind {
     /// The script's last step has finished. It is logged only if a rule applies at the end.
     RunEnded,
     /// An annotation, such as a comment or the start of a lesson step.
-    Noted {
-        text: String,
-        /// The ID of the script step that starts here.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        step: Option<String>,
-        /// The ID of the script variant being run.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        variant: Option<String>,
-        /// The result of a client's local check, such as `valid` or `no_route`. With `step`, the
-        /// outcome that an experiment sets out to show, such as `stale_write`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        outcome: Option<String>,
-        /// The start or exit of a program under test.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        program: Option<ClientLifecycle>,
-    },
+    Noted(Note),
 }
 
 impl TraceKind {

@@ -3,7 +3,9 @@
 //! An event from an earlier release, or from a user's own client, may hold some data only as text:
 //! a request's token inside `write balance = 95 · token 33`. Deserialization fills in the missing
 //! fields here, so the rest of the code sees one shape. These parsers match text that is already
-//! stored, so they don't change when a summary is reworded.
+//! stored, so they don't change when a summary is reworded. [`note`] does the same for markers.
+
+pub(super) mod note;
 
 use serde_json::Value as Json;
 
