@@ -18,7 +18,6 @@ use script::{ClientCommand, Command, Script};
 pub mod call;
 mod client;
 mod consequences;
-pub(crate) mod coverage;
 mod emphasis;
 mod host_state;
 mod entry;
@@ -40,6 +39,7 @@ pub mod transfer;
 pub mod verdict;
 
 pub use client::{Activity, Client};
+pub(crate) use consequences::lost_updates;
 pub use emphasis::{Consequence, Emphasis, Tone};
 pub use host_state::HostState;
 pub(crate) use host_state::{is_partition, is_storage_loss};
@@ -52,7 +52,6 @@ pub use status::Status;
 pub use steps::{EDITED_ID_PREFIX, RESENDER};
 
 use consequences::Consequences;
-use coverage::Checks;
 use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
@@ -60,7 +59,7 @@ pub use steps::StepSpan;
 use timing::Timing;
 use tracker::Tracker;
 use trip::{Fate, Loss, Trip};
-use verdict::{Findings, Ledgers, Retries, WriteEffect, repeated_by};
+use verdict::Findings;
 
 /// The number of events between checkpoints.
 pub(crate) const CHECKPOINT_EVERY: usize = 64;
@@ -76,11 +75,8 @@ pub struct Playback {
     steps: Vec<StepSpan>,
     intervals: Intervals,
     checkers: Checkers,
-    retries: Retries,
-    ledgers: Ledgers,
-    /// The checkers' violations, and the duplicates and reorderings that they cannot see.
+    /// The checkers' violations, without a reordering that another one says more about.
     violations: Vec<Violation>,
-    checks: Checks,
     findings: Findings,
     consequences: Consequences,
     relevant_invariants: Vec<(Invariant, usize)>,
@@ -105,10 +101,7 @@ impl Playback {
             steps: Vec::new(),
             intervals: Intervals::default(),
             checkers: Checkers::new(),
-            retries: Retries::default(),
-            ledgers: Ledgers::default(),
             violations: Vec::new(),
-            checks: Checks::default(),
             findings: Findings::default(),
             consequences: Consequences::default(),
             relevant_invariants: Vec::new(),
@@ -247,14 +240,13 @@ impl Playback {
         let (position, event) = (self.entries.len(), entry.event.as_ref());
         self.timings.push(Timing::of(event, &self.latest));
         self.intervals.observe(position, event, &self.latest);
-        self.checks.observe(position, event);
         let n_earlier = self.violations.len();
-        let write = self.check_invariants(position, event);
+        self.check_invariants(event);
         let violations = &self.violations[n_earlier..];
-        self.findings.observe(position, event, violations, &self.checkers, write, &self.latest);
+        self.findings.observe(position, event, violations, &self.checkers, &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         let violated = violations.iter().map(|violation| violation.invariant);
-        for invariant in violated.chain(self.checkers.relevant()).chain(self.checks.suspects()) {
+        for invariant in violated.chain(self.checkers.relevant()).chain(self.checkers.suspects()) {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
                 self.relevant_invariants.push((invariant, position));
                 self.relevant_invariants.sort_unstable();
@@ -262,34 +254,24 @@ impl Playback {
         }
     }
 
-    /// Records the event's violations, and returns its effect if it is a write to a resource.
-    fn check_invariants(&mut self, index: usize, event: &TraceEvent) -> Option<WriteEffect> {
-        let (n_earlier, n_shown) = (self.checkers.violations().len(), self.violations.len());
+    fn check_invariants(&mut self, event: &TraceEvent) {
+        let n_earlier = self.checkers.violations().len();
         self.checkers.observe(event);
-        let experiment_kind = self.steps.last().and_then(|span| span.experiment_kind);
-        let retried = self.retries.observe(index, event, experiment_kind);
-        let write = self.ledgers.observe(index, event, self.checkers.lineage(), retried);
-        // A shard adds every retry. At a resource, a retry can also replace its first attempt.
-        if retried.is_some() && write.as_ref().is_none_or(|write| write.original.is_some()) {
-            self.violations.push(repeated_by(event));
-        }
-        // A program without tokens sends token 0, which the checkers take for a stale one.
-        let has_no_token =
-            experiment_kind.is_some() && write.is_some() && coverage::token(&event.kind).is_none();
-        let found = self.checkers.violations()[n_earlier..].iter().filter(|it| {
-            !has_no_token
-                || !matches!(
-                    it.invariant,
-                    Invariant::NoOlderEffect | Invariant::EffectsInTokenOrder
-                )
-        });
-        self.violations.extend(found.cloned());
-        // Any other invariant says more about the same write.
-        if self.violations[n_shown..].iter().filter(|it| it.breach.is_none()).count() > 1 {
-            let is_reordered = |it: &mut Violation| it.invariant == Invariant::NoReorderedWrite;
-            self.violations.extract_if(n_shown.., is_reordered).for_each(drop);
-        }
-        write
+        let found = &self.checkers.violations()[n_earlier..];
+        let is_alone = found.iter().filter(|it| it.breach.is_none()).count() == 1;
+        let shown =
+            found.iter().filter(|it| is_alone || it.invariant != Invariant::NoReorderedWrite);
+        self.violations.extend(shown.cloned());
+    }
+
+    /// The judge of this log.
+    pub(crate) fn checkers(&self) -> &Checkers {
+        &self.checkers
+    }
+
+    /// Whether a client has updated a value again after a lost response, without an idempotency key.
+    pub(crate) fn has_possible_retry(&self) -> bool {
+        self.checkers.suspects().next().is_some()
     }
 
     /// The number of events, which is also the largest cursor.

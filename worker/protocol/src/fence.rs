@@ -447,11 +447,15 @@ impl FencedResource {
     }
 
     fn rejection_event(&self, write: &Write, mark: &Mark, reply: &FenceReply) -> TraceKind {
-        let outcome = match reply {
-            FenceReply::NotClaimed { .. } => Code::NotClaimed,
-            FenceReply::Gap { .. } => Code::Gap,
-            FenceReply::Changed { .. } => Code::Changed,
-            _ => Code::Fenced,
+        let (outcome, compared) = match reply {
+            FenceReply::NotClaimed { .. } => (Code::NotClaimed, None),
+            FenceReply::Gap { expected } => {
+                (Code::Gap, write.seq.map(|seq| (seq.get(), *expected)))
+            }
+            FenceReply::Changed { version } => {
+                (Code::Changed, write.if_version.map(|read| (read.get(), *version)))
+            }
+            _ => (Code::Fenced, None),
         };
         TraceKind::WriteRefused {
             lease: Label::from(&write.lease),
@@ -461,6 +465,7 @@ impl FencedResource {
             high_water_mark: token(mark.high_water_mark),
             outcome,
             kept: self.record.values.get(write.key.as_str()).map(|stored| stored.value),
+            compared,
         }
     }
 

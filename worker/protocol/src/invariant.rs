@@ -1,4 +1,5 @@
-//! Invariant checkers over the event log, shared by the tests and the front end.
+//! The one judge of an event log, for a script's assertions, the pages, the exports and the goals. It
+//! checks the built-in invariants and a script's own rules, and says what each write did to its value.
 //!
 //! A checker reports the exact event that violates its invariant, then continues, so that learners
 //! can explore past a violation.
@@ -15,6 +16,9 @@ use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Grant;
 
 mod coverage;
+mod ledger;
+mod retries;
+mod scope;
 mod holders;
 mod order;
 mod register;
@@ -22,7 +26,10 @@ mod stated;
 mod transactions;
 mod updates;
 
-pub use register::Lineage;
+pub use coverage::{Coverage, token};
+pub use ledger::{Books, Update, WriteEffect};
+use register::Lineage;
+pub use retries::is_unkeyed;
 pub use stated::{Breach, Comparison, Field, RULES_MAX, RuleHistory, RuleTerm, StatedRule};
 
 /// A property checked against the event log.
@@ -253,6 +260,10 @@ pub struct Checkers {
     holders: holders::Holders,
     order: order::Order,
     stated: stated::StatedRules,
+    checks: coverage::Checks,
+    retries: retries::Retries,
+    ledgers: ledger::Ledgers,
+    latest_write: Option<WriteEffect>,
     n_events: usize,
     transactions: transactions::Transactions,
     updates: updates::Updates,
@@ -282,9 +293,15 @@ impl Checkers {
         self.relevant.iter().copied().filter(|invariant| !invariant.is_opt_in())
     }
 
-    /// The lineage of the write that the latest event applied, if it applied one.
-    pub fn lineage(&self) -> Option<&Lineage> {
-        self.updates.lineage.as_ref()
+    /// The effect of the write that the latest event applied, if it applied one.
+    pub fn latest_write(&self) -> Option<&WriteEffect> {
+        self.latest_write.as_ref()
+    }
+
+    /// Each resource whose balance is wrong after `n_events`, with the money that it has too much, or
+    /// too little if negative.
+    pub fn imbalances(&self, n_events: usize) -> Vec<(NodeId, i64)> {
+        self.ledgers.imbalances(n_events)
     }
 
     /// The rules that the script has stated.
@@ -299,6 +316,9 @@ impl Checkers {
 
     /// Checks the next event.
     pub fn observe(&mut self, event: &TraceEvent) {
+        self.checks.observe(self.n_events, event);
+        let lost_update = self.updates.observe(event);
+        self.check_retry(event);
         let all = Invariant::ALL.iter().copied();
         self.relevant.extend(all.filter(|invariant| invariant.is_relevant_to(&event.kind)));
         for (invariant, sentence) in self.transactions.observe(event) {
@@ -346,7 +366,7 @@ impl Checkers {
             TraceKind::WorkDone { key, .. } => self.check_shard_of_key(event, key),
             _ => {}
         }
-        if let Some(sentence) = self.updates.observe(event) {
+        if let Some(sentence) = lost_update {
             self.report(Invariant::NoLostUpdate, event, sentence);
         }
         if let Some(sentence) = self.order.observe(event) {
@@ -354,6 +374,21 @@ impl Checkers {
         }
         self.check_stated_rules(event);
         self.n_events += 1;
+    }
+
+    /// Enters a write in the books, and reports it if it is a retry that now counts twice.
+    fn check_retry(&mut self, event: &TraceEvent) {
+        let retry = self.retries.observe(self.n_events, event);
+        let lineage = self.updates.lineage.as_ref();
+        self.latest_write = self.ledgers.observe(self.n_events, event, lineage, retry);
+        // A shard adds every retry. At a resource, a retry can also replace its first attempt.
+        let (invariant, noun) = match &self.latest_write {
+            _ if !retry.is_some_and(|it| it.is_certain) => return,
+            Some(write) if write.original.is_none() => return,
+            Some(_) => (Invariant::OneEffectPerWriteId, "write"),
+            None => (Invariant::OneEffectPerOpId, "operation"),
+        };
+        self.report(invariant, event, format!("A retried {noun} was applied twice."));
     }
 
     fn check_stated_rules(&mut self, event: &TraceEvent) {
@@ -467,7 +502,9 @@ impl Checkers {
         let last = self.write_tokens.entry((event.node.clone(), key.clone())).or_default();
         let before = *last;
         *last = token.get().max(before);
-        if token.get() < before {
+        // An experiment's program sends token 0 if it has none.
+        let has_token = token.get() > 0 || self.retries.experiment.is_none();
+        if has_token && token.get() < before {
             let sentence =
                 format!("A write with token {token} was applied after one with token {before}.");
             self.report(Invariant::EffectsInTokenOrder, event, sentence);
@@ -475,7 +512,7 @@ impl Checkers {
         let highest =
             self.access_tokens.get(&(event.node.clone(), lease.clone())).copied().unwrap_or(0);
         // A recovered write may have preceded the newer holder's claim.
-        if token.get() < highest && !event.is_recovered_write() {
+        if has_token && token.get() < highest && !event.is_recovered_write() {
             let sentence = format!(
                 "A write with stale token {token} was applied after token {highest} was \
                  already in use."

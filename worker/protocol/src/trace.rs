@@ -15,6 +15,7 @@
 //! - within a node, the order of `local_seq`.
 
 mod event;
+mod experiment_kind;
 pub mod field;
 mod records;
 
@@ -27,6 +28,7 @@ pub use event::{
     RequestParams, Storage, TraceKind, Verb, sender_of,
 };
 pub(crate) use event::{client_lifecycle, decided};
+pub use experiment_kind::{ExperimentKind, OFF_SCRIPT_STEP};
 pub use records::{DeltaEncoder, RecordChanges, Records, TableChanges};
 
 /// The maximum length of a note, in characters.

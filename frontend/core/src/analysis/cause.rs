@@ -2,8 +2,8 @@
 //!
 //! A fault counts only if it touched a request, a lock or a transaction that the result depends on.
 
-use protocol::trace::Verb;
 use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::Verb;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::intervals::{Interval, IntervalKind};

@@ -143,6 +143,7 @@ mod tests {
         let rejection = event_at(
             "resource/ledger",
             TraceKind::WriteRefused {
+                compared: None,
                 lease: "orders".try_into().expect("a label"),
                 key: "balance".try_into().expect("a label"),
                 value: 95,

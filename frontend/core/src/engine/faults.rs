@@ -3,7 +3,7 @@
 //! An experiment schedules commands and clients' calls. It sets up what it needs and injects a fault,
 //! or continues from an earlier fault. Its description says what it does, and never predicts what
 //! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
-//! outcome as an [`ExperimentKind`](crate::playback::verdict::ExperimentKind).
+//! outcome as an [`ExperimentKind`](protocol::trace::ExperimentKind).
 //!
 //! Invariant: on held time, an experiment uses the lessons' TTLs and skips ahead. On real time, it waits
 //! at most [`WAIT_MAX_MS`] for a TTL, and never moves a clock or revokes a lease to shorten that wait.

@@ -50,6 +50,16 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
                  different write."
             )
         }
+        TraceKind::WriteRefused {
+            key,
+            value,
+            outcome: Code::Gap,
+            compared: Some((seq, next)),
+            ..
+        } => format!(
+            "{whose} write of `{key} = {value}` is rejected: its sequence number is {seq}, and \\
+             {subject} expects {next}."
+        ),
         TraceKind::WriteRefused { key, value, presented, high_water_mark, .. } => {
             let reason =
                 rejected_write::reason(subject, Code::of(event), *presented, *high_water_mark);

@@ -101,7 +101,7 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
         }
         _ => {
             let name = operation(kind).unwrap_or_else(|| "request".into());
-(name.clone(), name.to_string(), no_params)
+            (name.clone(), name.to_string(), no_params)
         }
     }
 }

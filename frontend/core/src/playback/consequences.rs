@@ -19,6 +19,8 @@ use crate::wording::dollars;
 mod harm;
 mod protection;
 
+pub(crate) use harm::lost_updates;
+
 /// Bounds every list here, so that a long log costs constant time per event.
 const REMEMBERED_MAX: usize = 64;
 

@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use lessons::lesson::{add_involved, is_command};
 use protocol::ids::NodeId;
+use protocol::trace::ExperimentKind;
 use protocol::trace::{TraceEvent, TraceKind, Verb};
 use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 use super::Playback;
-use super::verdict::ExperimentKind;
 
 /// How far [`Playback::latest_action`] looks back.
 const ACTION_EVENTS_MAX: usize = 200;
@@ -57,7 +57,7 @@ pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEven
     // An edited request bypasses the runner, so no marker precedes it.
     let leaves_script = is_edited(event) && spans.last().is_none_or(|span| !span.is_off_script());
     if let Some(id) = event.kind.step().or(leaves_script.then_some(OFF_SCRIPT_STEP)) {
-        let experiment_kind = event.kind.step_outcome().and_then(|keyword| keyword.parse().ok());
+        let experiment_kind = event.kind.experiment_kind();
         let (id, involved) = (id.to_owned(), Vec::new());
         spans.push(StepSpan { id, start: index, involved, experiment_kind, transfer_start: None });
     }

@@ -6,25 +6,16 @@
 use std::ops::Range;
 
 use protocol::ids::{Name, NodeId};
-use protocol::invariant::Invariant;
+use protocol::invariant::{Invariant, Update};
 
 use super::Playback;
 
 mod evidence;
 mod finding;
-mod ledger;
-mod experiment_kind;
-mod retries;
 
 pub(crate) use evidence::fenced_by;
-pub use experiment_kind::ExperimentKind;
 pub(super) use finding::Findings;
 pub(crate) use finding::{Damage, Finding, transaction_of};
-pub(super) use ledger::Ledgers;
-use ledger::Update;
-pub use ledger::WriteEffect;
-pub(crate) use retries::is_unkeyed;
-pub(super) use retries::{Retries, repeated_by};
 
 /// What a range of events did, and the damage that came before it.
 #[derive(Clone, Debug)]
@@ -109,7 +100,7 @@ impl Playback {
     /// Each resource whose balance is wrong after `cursor` events, with the money that it has too
     /// much, or too little if negative.
     pub(crate) fn imbalances(&self, cursor: usize) -> Vec<(NodeId, i64)> {
-        self.ledgers.imbalances(cursor)
+        self.checkers.imbalances(cursor)
     }
 
     /// The transactions that lost or created money before the verdict's events.

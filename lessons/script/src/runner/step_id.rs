@@ -1,9 +1,8 @@
 //! The IDs of the steps that a user adds to a run, and each step's marker in the log.
 
+pub use protocol::trace::OFF_SCRIPT_STEP;
 use protocol::trace::TraceKind;
 
-/// The step ID of an experiment that is not recorded. Stored logs contain it.
-pub const OFF_SCRIPT_STEP: &str = "(off script)";
 /// The ID prefix of recorded experiments. Saved scripts contain it.
 pub(super) const EXPERIMENT_PREFIX: &str = "experiment-";
 /// The ID prefix of recorded manual commands.

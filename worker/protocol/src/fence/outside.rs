@@ -359,6 +359,7 @@ impl FencedResource {
                     high_water_mark: token(row.token),
                     outcome,
                     kept: (row != NOTHING).then_some(row.value),
+                    compared: None,
                 };
                 events.push((kind, decided!("store")));
                 if is_fenced {

@@ -12,19 +12,19 @@ use crate::ids::{Label, NodeId};
 ///
 /// Each number is the index of an event among those observed, starting at 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lineage {
+pub(super) struct Lineage {
     /// The first event of the write's request.
-    pub sent: usize,
+    pub(super) sent: usize,
     /// The write's own event or, for a retry or a duplicate, that of the copy that arrived first.
-    pub update: usize,
+    pub(super) update: usize,
     /// The update that it was computed from. Without a `basis`, the update that it replaced.
-    pub parent: Option<usize>,
+    pub(super) parent: Option<usize>,
     /// The read, or the client's own write, that it was computed from.
-    pub basis: Option<usize>,
+    pub(super) basis: Option<usize>,
     /// The updates that only the old value contains, oldest first.
-    pub erased: Vec<usize>,
+    pub(super) erased: Vec<usize>,
     /// The updates that only the new value contains, oldest first.
-    pub added: Vec<usize>,
+    pub(super) added: Vec<usize>,
 }
 
 /// What all copies of a write have in common.

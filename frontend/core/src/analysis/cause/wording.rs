@@ -1,8 +1,8 @@
 //! Words a cause. Each clause states what the log shows, and none guesses what a client meant.
 
-use protocol::trace::Verb;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
+use protocol::trace::Verb;
 
 use super::{Cause, Link, LinkKind, LockEnd, Mishap, holder, sender, tenures};
 use crate::playback::rejection::is_stopped;
@@ -79,7 +79,8 @@ impl Link {
 fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -> String {
     let request = log.trip(index).map_or("a request".to_owned(), |trip| {
         let (message, to) = (&trip.message, names.phrase(&trip.message.to));
-        let noun = if message.operation == Verb::Apply { "update" } else { message.operation.as_str() };
+        let noun =
+            if message.operation == Verb::Apply { "update" } else { message.operation.as_str() };
         match message.client() {
             _ if message.is_rpc() => format!("the {} to {to}", message_name(&message.operation)),
             Some(client) => format!("{}'s {noun} to {to}", client.name()),

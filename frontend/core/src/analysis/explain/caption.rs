@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use protocol::ids::NodeId;
+use protocol::trace::ExperimentKind;
 use protocol::trace::field::record_field;
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -11,7 +12,7 @@ use crate::analysis::cause::Cause;
 use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::diagram::sequence::{self, Part, Row};
 use crate::playback::rejection::is_stopped;
-use crate::playback::verdict::{ExperimentKind, Finding, Verdict};
+use crate::playback::verdict::{Finding, Verdict};
 use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
 

@@ -1,10 +1,11 @@
 //! Names the safeguard whose absence allowed a violation, from the object's rules at that event.
 
 use protocol::invariant::Invariant;
+use protocol::invariant::is_unkeyed;
+use protocol::invariant::token;
 use protocol::trace::TraceKind;
 
-use crate::playback::coverage::token;
-use crate::playback::verdict::{Damage, Finding, is_unkeyed};
+use crate::playback::verdict::{Damage, Finding};
 use crate::playback::{Playback, is_storage_loss};
 
 const IGNORES_KEYS: &str = "ignores idempotency keys";

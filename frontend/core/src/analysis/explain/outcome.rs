@@ -5,10 +5,11 @@
 use std::ops::Range;
 
 use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::ExperimentKind;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::transfer::{Progress, open_transfer};
-use crate::playback::verdict::{ExperimentKind, Verdict, transaction_of};
+use crate::playback::verdict::{Verdict, transaction_of};
 use crate::playback::{Code, Playback, is_partition};
 
 /// An experiment's verdict, with its fault and that fault's effect.

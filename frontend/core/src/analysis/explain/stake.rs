@@ -7,11 +7,11 @@ use std::cmp::Reverse;
 use std::slice::from_ref;
 
 use protocol::ids::ObjectKind;
+use protocol::invariant::Coverage;
 use protocol::invariant::{Invariant, RuleHistory, StatedRule};
 use protocol::transaction::account::{Account, HoldState};
 use script::{Command, Expectation, Script, rule_formula};
 
-use crate::playback::coverage::Coverage;
 use crate::playback::verdict::Finding;
 use crate::playback::{Consequence, Money, Playback, Snapshot, Status, Tone};
 use crate::wording::{dollars, lost_or_created, signed_dollars};
@@ -190,7 +190,7 @@ pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) ->
         let (current, earlier) = (verdict.findings().find(is_own), verdict.earlier().find(is_own));
         let coverage = match history {
             Some(history) if log.has_tested(history, cursor) => Coverage::Tested,
-            _ => log.coverage(invariant, snapshot.emphasis.scenario_start..cursor),
+            _ => log.checkers().coverage(invariant, snapshot.emphasis.scenario_start..cursor),
         };
         let status = match log.status(invariant, cursor) {
             Status::Violated if rule.is_some() && current.or(earlier).is_none() => Status::Holds,

@@ -165,3 +165,24 @@ fn turning_a_rule_off_never_repeats_its_own_rejection() {
     }
     assert!(repeated.is_empty(), "{repeated:#?}");
 }
+
+#[test]
+fn a_rejection_shows_the_numbers_of_its_own_check() {
+    for (write, expected) in [
+        ("A write ledger balance=3 seq=1", ["sequence number 1", "expected 3"]),
+        ("A write ledger balance=3 seq=7", ["sequence number 7", "expected 3"]),
+        ("A write ledger balance=3 if=read", ["based on version 1", "stored version 2"]),
+    ] {
+        let text = format!(
+            "clients A\nlease lock\nresource ledger\nA acquire lock ttl=1h\nA claim ledger\n\
+             A write ledger balance=1 seq=1\nA read ledger balance\n\
+             A write ledger balance=2 seq=2\n{write}"
+        );
+        let log = play(script::parse(&text).unwrap(), "");
+        let shown =
+            (0..log.len()).find_map(|index| rejection(&log, log.names(), index)).expect(write);
+        let facts =
+            [shown.presented, shown.stored].map(|(label, value)| format!("{label} {value}"));
+        assert_eq!(facts, expected);
+    }
+}

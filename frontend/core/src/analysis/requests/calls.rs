@@ -108,7 +108,8 @@ impl Call {
             TraceKind::OperationApplied { .. } if self.operation == Some(Verb::Work) => {}
             // A read that raises the fence logs a claim first.
             kind @ TraceKind::ValueRead { .. } if self.request.is_none() => {
-                (self.operation, self.outcome) = (Some(Verb::Read), logged::outcome(kind).map(|code| code.to_string()));
+                (self.operation, self.outcome) =
+                    (Some(Verb::Read), logged::outcome(kind).map(|code| code.to_string()));
             }
             kind if at_receiver && self.outcome.is_none() => {
                 self.is_rejected = rejection_outcome(kind).is_some();

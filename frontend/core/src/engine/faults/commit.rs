@@ -1,6 +1,7 @@
 //! Faults of a commit protocol. Each says whether it acts on the transfer in progress or starts one.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::ExperimentKind;
 use script::runner::delivery::held_messages;
 
 use super::lab::is_healthy;
@@ -8,7 +9,6 @@ use super::transfer::{OPENING_BALANCE, Transfer, owner, record};
 use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::transfer::{awaited_legs, open_transfer};
-use crate::playback::verdict::ExperimentKind;
 use crate::wording::dollars;
 
 /// A transfer that must fail asks for a multiple of this.

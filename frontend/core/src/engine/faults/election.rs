@@ -2,13 +2,13 @@
 
 use protocol::apiserver::ApiServer;
 use protocol::ids::ObjectKind;
+use protocol::trace::ExperimentKind;
 
 use super::lease::token_of;
 use super::ledger::DEBIT;
 use super::protected::Protected;
 use super::{Experiment, Lab};
 use crate::playback::Client;
-use crate::playback::verdict::ExperimentKind;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     plan(lab).unwrap_or_default()

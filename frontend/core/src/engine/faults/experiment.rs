@@ -2,6 +2,7 @@
 
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
+use protocol::trace::ExperimentKind;
 use script::Declarations;
 use script::client::Outcome;
 use script::driver::Driver;
@@ -10,7 +11,6 @@ use script::runner::{RunError, Runner};
 use super::schedule::{CallId, Schedule, Turn};
 use crate::engine::command;
 use crate::engine::program::Call;
-use crate::playback::verdict::ExperimentKind;
 use crate::wording::{list, plain};
 
 /// A fault with its setup.

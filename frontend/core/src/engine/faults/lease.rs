@@ -1,6 +1,7 @@
 //! Faults of a lease's holder: a pause, a stale token and a lost response.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::ExperimentKind;
 use protocol::trace::TraceKind;
 
 use super::experiment::SideEffect;
@@ -8,7 +9,6 @@ use super::ledger::{DEBIT, DEPOSIT, Ledger};
 use super::protected::{Protected, acquire};
 use super::{Experiment, Lab, WAIT_MAX_MS};
 use crate::engine::program::Line;
-use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Client, Lease, Object, State};
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {

@@ -1,6 +1,7 @@
 //! The work that a holder does under a lease: an update of a resource, or else a transfer.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::ExperimentKind;
 
 use super::lab::is_healthy;
 use super::ledger::{DEPOSIT, Ledger};
@@ -8,7 +9,6 @@ use super::schedule::{CallId, Turn};
 use super::transfer::Transfer;
 use super::{Experiment, Lab};
 use crate::engine::program::{Call, Line, Options, Program, Target};
-use crate::playback::verdict::ExperimentKind;
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {

@@ -1,6 +1,7 @@
 //! What can follow a fault: resume, restart, heal, or probe a participant that is in doubt.
 
 use protocol::ids::ObjectKind;
+use protocol::trace::ExperimentKind;
 
 use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
@@ -8,7 +9,6 @@ use super::ledger::Ledger;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
 use crate::engine::program::Line;
-use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Client, Object, State};
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.

@@ -2,13 +2,13 @@
 
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::server::LockServer;
+use protocol::trace::ExperimentKind;
 use script::duration_text;
 
 use super::experiment::SideEffect;
 use super::lab::is_healthy;
 use super::{Experiment, Lab};
 use crate::playback::Object;
-use crate::playback::verdict::ExperimentKind;
 
 /// Longer than any TTL.
 const CLOCK_JUMP_MS: i64 = 2 * 3_600_000;

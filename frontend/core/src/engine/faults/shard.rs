@@ -1,12 +1,12 @@
 //! A shard's faults: a lost response, and a crash in the middle of a write.
 
 use protocol::ids::ObjectKind;
+use protocol::trace::ExperimentKind;
 
 use super::schedule::Turn;
 use super::{Experiment, Lab};
 use crate::engine::program::{Call, Line, Options, Program, Target};
 use crate::playback::State;
-use crate::playback::verdict::ExperimentKind;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let serving = lab.healthy(ObjectKind::Shard).filter_map(|object| match &object.state {

@@ -1,11 +1,11 @@
 //! The faults that a paused, crashed or partitioned node keeps out of the list.
 
 use protocol::ids::NodeId;
+use protocol::trace::ExperimentKind;
 
 use super::lab::has_lasting_fault;
 use super::{ENTRIES_MAX, Experiment, Lab, new_faults};
 use crate::engine::subset;
-use crate::playback::verdict::ExperimentKind;
 use crate::wording::{capitalize, list};
 
 /// An entry that the list would have if some faults ended.

@@ -25,6 +25,9 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
         ) => format!(" · key {id}"),
         (Request, WriteAdmitted { .. }) => ": passes the check".to_owned(),
         (Request, StoreFailed { .. }) => ": the store fails".to_owned(),
+        (Response, WriteRefused { outcome: Code::Gap, compared: Some((seq, next)), .. }) => {
+            format!("rejected: number {seq}, expected {next}")
+        }
         (Response, WriteRefused { presented, high_water_mark, .. }) => {
             rejected_write::label(Code::of(event), *presented, *high_water_mark)
         }

@@ -15,9 +15,16 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::WriteRefused { lease, presented, .. } if Code::of(event) == Code::NotClaimed => {
             (fact("token", presented), fact("claimed by", claiming_token(object, lease)))
         }
-        TraceKind::WriteRefused { .. } if Code::of(event) == Code::Changed => {
-            (fact("based on", "an older version"), fact("stored", "a newer version"))
-        }
+        TraceKind::WriteRefused { outcome: Code::Gap, compared, .. } => match compared {
+            Some((seq, next)) => (fact("sequence number", seq), fact("expected", next)),
+            None => (fact("sequence number", "another"), fact("expected", "the next")),
+        },
+        TraceKind::WriteRefused { outcome: Code::Changed, compared, .. } => match compared {
+            Some((read, stored)) => {
+                (fact("based on version", read), fact("stored version", stored))
+            }
+            None => (fact("based on", "an older version"), fact("stored", "a newer version")),
+        },
         TraceKind::WriteRefused { presented, high_water_mark, .. }
         | TraceKind::ClaimRefused { presented, high_water_mark, .. }
         | TraceKind::ReadRefused { presented, high_water_mark, .. } => {

@@ -1,10 +1,11 @@
 //! Words the label of a finding.
 
 use protocol::ids::NodeId;
+use protocol::invariant::WriteEffect;
 use protocol::transaction::Decision;
 
 use crate::playback::emphasis::{Consequence, Tone};
-use crate::playback::verdict::{Damage, Finding, WriteEffect};
+use crate::playback::verdict::{Damage, Finding};
 use crate::wording::{dollars, earlier_imbalance, lost_or_created, signed_dollars, stored_value};
 
 /// The label of a finding of the latest action.
@@ -78,7 +79,7 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
 
 fn write_labels(write: &WriteEffect) -> (Option<String>, &'static str) {
     let surplus = write.books.map(|books| books.surplus);
-    match (write.lost_updates(), write.original, surplus) {
+    match (lost_updates(write), write.original, surplus) {
         (Some(_), _, None) if write.is_harmless() => {
             (Some("same value written twice".to_owned()), "written twice")
         }
@@ -111,19 +112,17 @@ fn expected_value(write: &WriteEffect) -> Option<String> {
     expected.or_else(|| Some(format!("overwrote {}", value(write.replaced.as_ref()?.value))))
 }
 
-impl WriteEffect {
-    /// Names what the write erased, for the label and the caption: `B's $20 is lost`.
-    pub(crate) fn lost_updates(&self) -> Option<String> {
-        let (first, others) = self.lost.split_first()?;
-        let whose = first.writer.as_ref().map_or("a client".to_owned(), ToString::to_string);
-        Some(match (others.len(), first.amount, self.books.map_or(0, |books| books.surplus)) {
-            // The write has also repeated an update.
-            (0, Some(amount), surplus) if surplus != 0 && surplus != -amount => net_damage(surplus),
-            (0, Some(deposit @ 1..), _) => format!("{whose}'s {} is lost", dollars(deposit)),
-            (0, Some(debit @ ..=-1), _) => format!("{whose}'s {} debit is lost", dollars(-debit)),
-            (0, ..) => format!("{whose}'s write is lost"),
-            (n, _, 0) => format!("{} writes are lost", n + 1),
-            (.., surplus) => net_damage(surplus),
-        })
-    }
+/// Names what the write erased, for the label and the caption: `B's $20 is lost`.
+pub(crate) fn lost_updates(write: &WriteEffect) -> Option<String> {
+    let (first, others) = write.lost.split_first()?;
+    let whose = first.writer.as_ref().map_or("a client".to_owned(), ToString::to_string);
+    Some(match (others.len(), first.amount, write.books.map_or(0, |books| books.surplus)) {
+        // The write has also repeated an update.
+        (0, Some(amount), surplus) if surplus != 0 && surplus != -amount => net_damage(surplus),
+        (0, Some(deposit @ 1..), _) => format!("{whose}'s {} is lost", dollars(deposit)),
+        (0, Some(debit @ ..=-1), _) => format!("{whose}'s {} debit is lost", dollars(-debit)),
+        (0, ..) => format!("{whose}'s write is lost"),
+        (n, _, 0) => format!("{} writes are lost", n + 1),
+        (.., surplus) => net_damage(surplus),
+    })
 }

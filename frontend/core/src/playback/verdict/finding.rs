@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
-use protocol::invariant::{Breach, Checkers, Invariant, StatedRule, Violation};
+use protocol::invariant::{Breach, Checkers, Invariant, StatedRule, Violation, WriteEffect};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
 
-use super::ledger::WriteEffect;
 use crate::playback::transfer::coordinator;
 use crate::playback::{Snapshot, State};
 use crate::wording::literal;
@@ -125,7 +124,6 @@ impl Findings {
         event: &TraceEvent,
         violations: &[Violation],
         checkers: &Checkers,
-        write: Option<WriteEffect>,
         snapshot: &Snapshot,
     ) {
         for position in checkers.outdated_rules() {
@@ -138,7 +136,7 @@ impl Findings {
             }
         }
         for Violation { invariant, sentence, breach, .. } in violations {
-            let mut damaged = match &write {
+            let mut damaged = match checkers.latest_write() {
                 _ if let Some(breach) = breach => {
                     let rule = &checkers.stated_rules()[breach.position].rule;
                     let own = rule.fields().into_iter().map(|(object, _)| object);

@@ -254,6 +254,10 @@ pub enum TraceKind {
         /// The key's unchanged value.
         #[serde(skip_serializing_if = "Option::is_none")]
         kept: Option<i64>,
+        /// For `gap` and `changed`: the request's sequence number or version, and the one that the
+        /// resource required. Absent for an external store, and in logs from earlier releases.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        compared: Option<(u64, u64)>,
     },
     ValueRead {
         #[serde(skip_serializing_if = "Option::is_none")]

@@ -2,13 +2,14 @@
 //!
 //! The amounts add up: the balance that should be, plus the damage that is named, is the stored one.
 
+use protocol::invariant::WriteEffect;
 use protocol::invariant::{Breach, Field, Invariant, StatedRule};
 use protocol::trace::sender_of;
 
 use crate::analysis::explain::missing_safeguard;
 use crate::playback::transfer::Progress;
-use crate::playback::verdict::{Damage, Finding, WriteEffect, transaction_of};
-use crate::playback::{Names, Playback};
+use crate::playback::verdict::{Damage, Finding, transaction_of};
+use crate::playback::{Names, Playback, lost_updates};
 use crate::wording::{
     capitalize, dollars, earlier_imbalance, keyed_value, list, literal, signed_dollars,
     stored_value,
@@ -129,7 +130,7 @@ fn of_write(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> St
 /// What the write did, and why. `None` if the checker's sentence says as much as the log shows.
 fn write_clause(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> Option<String> {
     let value = keyed_value(write.key.as_str(), write.write.value);
-    let lost = write.lost_updates().filter(|_| !write.is_harmless());
+    let lost = lost_updates(write).filter(|_| !write.is_harmless());
     if let Some((lost, writer)) = lost.zip(write.write.writer.as_ref()) {
         return Some(match write.is_late {
             true => format!("Client {writer}'s write of {value} lands late, so {lost}"),

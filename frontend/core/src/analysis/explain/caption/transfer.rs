@@ -1,13 +1,13 @@
 //! Words what came of an experiment's transfer, and what decided that.
 
 use protocol::ids::{Name, NodeId};
+use protocol::trace::ExperimentKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 
 use crate::analysis::explain::outcome::{Effect, Outcome};
 use crate::playback::transfer::{Progress, coordinator};
 use crate::playback::trip::Fate;
-use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Code, Names, Playback, Snapshot, State, Transaction};
 use crate::wording::{capitalize, decision_name, dollars};
 

@@ -1,5 +1,6 @@
 //! Explains the damage of an invariant violation.
 
+use protocol::invariant::is_unkeyed;
 use protocol::trace::TraceKind::*;
 use protocol::trace::Verb;
 use protocol::transaction::Decision;
@@ -10,7 +11,7 @@ use crate::analysis::cause::Cause;
 use crate::analysis::explain::caption;
 use crate::analysis::explain::missing_safeguard::{lost_recovery, newer_access};
 use crate::playback::transfer::coordinator;
-use crate::playback::verdict::{Damage, Finding, is_unkeyed, transaction_of};
+use crate::playback::verdict::{Damage, Finding, transaction_of};
 use crate::playback::{Status, is_storage_loss};
 use crate::wording::{decision_name, dollars};
 

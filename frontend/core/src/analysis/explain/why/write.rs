@@ -1,10 +1,12 @@
 //! Explains a lost update, a stale write or a duplicate, and why the resource accepted it.
 
+use protocol::invariant::WriteEffect;
+use protocol::invariant::is_unkeyed;
+use protocol::invariant::token;
+
 use super::Answer;
 use super::history::History;
 use crate::analysis::explain::missing_safeguard::{gap_in_fence, newer_access};
-use crate::playback::coverage::token;
-use crate::playback::verdict::{WriteEffect, is_unkeyed};
 use crate::wording::{capitalize, keyed_value};
 
 pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {

@@ -7,8 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::sim::World;
+use protocol::trace::Code;
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
+use script::runner::experiment::is_user_action;
 
 const KEY: &str = "balance";
 
@@ -65,8 +67,10 @@ impl Books {
 
     fn enter_ledger_event(&mut self, event: &TraceEvent) {
         if event.kind.step().is_some() {
-            self.loses_response = event.kind.step_outcome() == Some("lost_response");
-            self.is_retrying = false;
+            // A lesson's own client retries in a later step.
+            let is_scripted = event.kind.step().is_some_and(|id| !is_user_action(id));
+            self.loses_response = is_scripted || event.kind.step_outcome() == Some("lost_response");
+            self.is_retrying &= is_scripted;
         }
         let (node, Some(id)) = (event.node.clone(), &event.request) else { return };
         let request = self.requests.get(id.as_str()).cloned();
@@ -82,6 +86,9 @@ impl Books {
                 let has_written =
                     self.seen.get(&(client, from.clone())).is_some_and(|it| !it.is_fresh_read);
                 self.is_retrying = self.loses_response && has_written;
+            }
+            (TraceKind::ReplyReceived { outcome: Code::Applied | Code::Duplicate, .. }, _) => {
+                self.is_retrying = false;
             }
             (TraceKind::ValueRead { key, value, .. }, Some((client, _))) if key.as_str() == KEY => {
                 let duplicated = self.duplicated.get(&node).copied().unwrap_or(0);

@@ -1,5 +1,7 @@
 //! What an experiment sets out to show.
 
+use super::TraceKind;
+
 use strum::{EnumString, IntoStaticStr};
 
 /// The outcome that an experiment names in its marker. Stored logs and saved scripts contain the
@@ -33,8 +35,11 @@ pub enum ExperimentKind {
     Overspend,
     /// A participant that is in doubt times out.
     Timeout,
+    /// A crashed object restarts.
     Restart,
+    /// A paused client resumes.
     Resume,
+    /// A partition ends.
     Heal,
     /// Clients run their program through any number of calls and faults.
     Program,
@@ -42,13 +47,23 @@ pub enum ExperimentKind {
 
 impl ExperimentKind {
     /// Whether each client retries its operation until it receives a successful response.
-    pub(crate) fn has_retries(self) -> bool {
+    pub fn has_retries(self) -> bool {
         matches!(self, Self::LostResponse | Self::Program)
     }
 
     /// Whether the experiment is about the last transfer that it starts.
-    pub(crate) fn starts_transfer(self) -> bool {
+    pub fn starts_transfer(self) -> bool {
         use ExperimentKind::*;
         matches!(self, StaleTransfer | CoordinatorCrash | AcceptorCrash | NewPartition | Overspend)
+    }
+}
+
+/// The step ID of an experiment in a lesson, which is not recorded. Stored logs contain it.
+pub const OFF_SCRIPT_STEP: &str = "(off script)";
+
+impl TraceKind {
+    /// What the experiment that starts at this event sets out to show.
+    pub fn experiment_kind(&self) -> Option<ExperimentKind> {
+        self.step_outcome()?.parse().ok()
     }
 }

@@ -1,14 +1,15 @@
 //! Works out which updates a write erased or repeated, and what a balance should be.
 //!
 //! A write stores a value, not a change. Its deposit or debit is the difference from the value that
-//! it was computed from. The invariant checkers find that value, and the updates that the write
+//! it was computed from. `updates` finds that value, and the updates that the write
 //! erased. This module says what they were worth.
 
 use std::collections::BTreeMap;
 
-use protocol::ids::{Label, NodeId};
-use protocol::invariant::Lineage;
-use protocol::trace::{Storage, TraceEvent, TraceKind, sender_of};
+use super::Lineage;
+use super::retries::Retry;
+use crate::ids::{Label, NodeId};
+use crate::trace::{OFF_SCRIPT_STEP, Storage, TraceEvent, TraceKind, sender_of};
 
 /// Only a change to this key is a deposit or a debit.
 const BALANCE: &str = "balance";
@@ -18,7 +19,9 @@ const BALANCE: &str = "balance";
 pub struct Update {
     /// The index of its event.
     pub index: usize,
+    /// The client that sent it.
     pub writer: Option<Label>,
+    /// The value that it stored.
     pub value: i64,
     /// The deposit, or the debit if negative. `None` unless it changed an existing balance.
     pub amount: Option<i64>,
@@ -27,7 +30,9 @@ pub struct Update {
 /// What an applied write did to its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteEffect {
+    /// The key that it wrote.
     pub key: Label,
+    /// The write itself.
     pub write: Update,
     /// The write whose value it replaced.
     pub replaced: Option<Update>,
@@ -59,18 +64,20 @@ pub struct Books {
 
 impl WriteEffect {
     /// Whether the write is known to have left the value no worse than it was.
-    pub(crate) fn is_harmless(&self) -> bool {
+    pub fn is_harmless(&self) -> bool {
         match self.books {
             Some(books) => books.surplus == 0,
             None => self.keeps_value(),
         }
     }
 
-    pub(crate) fn keeps_value(&self) -> bool {
+    /// Whether it stored the value that was there already.
+    pub fn keeps_value(&self) -> bool {
         self.replaced.as_ref().is_some_and(|old| old.value == self.write.value)
     }
 
-    pub(crate) fn is_balance(&self) -> bool {
+    /// Whether its key holds an amount of money.
+    pub fn is_balance(&self) -> bool {
         self.key.as_str() == BALANCE
     }
 }
@@ -95,13 +102,15 @@ struct Register {
     operations: Vec<Operation>,
     /// Each update's value, by the index of its event.
     values: BTreeMap<usize, i64>,
+    /// Each write that may be a retry, with the write that it would repeat.
+    suspects: Vec<(usize, usize)>,
     /// The stored value minus what it should be.
     surplus: i64,
 }
 
 /// The history of every resource's keys.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Ledgers {
+pub(super) struct Ledgers {
     registers: BTreeMap<(NodeId, Label), Register>,
     /// The index of the first write with each idempotency key.
     originals: BTreeMap<(NodeId, Label), usize>,
@@ -110,7 +119,7 @@ pub(crate) struct Ledgers {
 }
 
 impl Ledgers {
-    /// See [`crate::playback::Playback::imbalances`].
+    /// See [`super::Checkers::imbalances`].
     pub(super) fn imbalances(&self, cursor: usize) -> Vec<(NodeId, i64)> {
         let mut latest: Vec<(NodeId, i64)> = Vec::new();
         for (_, node, surplus) in self.imbalances.iter().rev().filter(|(at, ..)| *at < cursor) {
@@ -123,14 +132,15 @@ impl Ledgers {
     }
 
     /// Observes the event at `index`, and returns its effect if it is an applied write.
-    /// `retried` is the index of the write that it retries without a key.
-    pub(crate) fn observe(
+    /// `retry` is set if it follows an unacknowledged write, without a key.
+    pub(super) fn observe(
         &mut self,
         index: usize,
         event: &TraceEvent,
         lineage: Option<&Lineage>,
-        retried: Option<usize>,
+        retry: Option<Retry>,
     ) -> Option<WriteEffect> {
+        let retried = retry.filter(|it| it.is_certain).map(|it| it.first);
         let node = &event.node;
         match &event.kind {
             TraceKind::WriteApplied { key, value, write_id, .. } => {
@@ -145,6 +155,9 @@ impl Ledgers {
                     register.add_update(&write, write_id.as_ref(), retried);
                 }
                 register.positions.insert(index, register.positions[&lineage?.update]);
+                register
+                    .suspects
+                    .extend(retry.filter(|it| !it.is_certain).map(|it| (index, it.first)));
                 let before = register.surplus;
                 let effect = register.apply(key, write, lineage?, original);
                 if register.surplus != before {
@@ -156,6 +169,15 @@ impl Ledgers {
                 self.registers.retain(|(at, _), _| at != node);
                 self.originals.retain(|(at, _), _| at != node);
                 self.imbalances.push((index, node.clone(), 0));
+                None
+            }
+            // Only a lesson has this step. Its clients do retry, so the totals count those retries.
+            kind if kind.step() == Some(OFF_SCRIPT_STEP) => {
+                for ((resource, _), register) in &mut self.registers {
+                    if register.confirm_retries() {
+                        self.imbalances.push((index, resource.clone(), register.surplus));
+                    }
+                }
                 None
             }
             _ => None,
@@ -213,6 +235,29 @@ impl Register {
             original: original.or(is_repeat.then_some(first.index)),
             books,
         }
+    }
+
+    /// Counts each suspect that has repeated an amount as a retry. Returns whether there was one.
+    fn confirm_retries(&mut self) -> bool {
+        let before = self.surplus;
+        for (retry, first) in std::mem::take(&mut self.suspects) {
+            let (Some(&own), Some(&original)) =
+                (self.positions.get(&retry), self.positions.get(&first))
+            else {
+                continue;
+            };
+            let amounts = [own, original].map(|position| self.operations[position].first.amount);
+            if let [Some(amount), Some(other)] = amounts
+                && own != original
+                && amount == other
+            {
+                self.operations[original].n_stored +=
+                    std::mem::take(&mut self.operations[own].n_stored);
+                self.positions.values_mut().filter(|it| **it == own).for_each(|it| *it = original);
+                self.surplus = self.surplus.saturating_add(amount);
+            }
+        }
+        self.surplus != before
     }
 
     /// Counts the operations in the new value, and returns those that it no longer contains.
