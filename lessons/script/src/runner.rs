@@ -289,9 +289,18 @@ impl<D: Driver + 'static> Runner<D> {
         let mut setup = self.script.setup.clone();
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
-        setup.retain(
-            |line| !matches!(&line.command, Command::Object(_, action) if *action == preset_rules),
-        );
+        // After another change to the object's rules, the preset undoes that change and must run.
+        let mut changed = Vec::new();
+        setup.retain(|line| match &line.command {
+            Command::Object(object, action) if *action == preset_rules => changed.contains(object),
+            Command::Object(object, ObjectCommand::Rules(_))
+                if line.only.includes(&self.variant) =>
+            {
+                changed.push(object.clone());
+                true
+            }
+            _ => true,
+        });
         let (began_ms, n_round_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
         let performed = match self.begin_held_time().await {
             Ok(()) => self.perform_all(&setup).await,
