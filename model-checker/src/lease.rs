@@ -6,6 +6,7 @@
 
 pub mod property;
 pub mod client;
+mod deposits;
 pub mod model;
 pub mod schedule;
 pub mod system;

@@ -3,12 +3,20 @@
 use core::fmt::Display;
 use core::hash::Hash;
 
+use protocol::invariant::Invariant;
+
 /// A checked property: an invariant, or a condition that must be reachable.
 pub trait Property: Copy + PartialEq + 'static {
     /// Every property of this type.
     const ALL: &'static [Self];
 
-    /// The display label. Matches the page's label if the invariant is also checked on event logs.
+    /// The same invariant in the event log's checkers. `None` for a reachability property, and for
+    /// an invariant that no replayable schedule violates under any rules.
+    fn invariant(self) -> Option<Invariant> {
+        None
+    }
+
+    /// The display label.
     fn label(self) -> &'static str;
 
     /// One sentence that describes a violation.
@@ -59,10 +67,11 @@ pub fn always<P: Property>() -> impl Iterator<Item = P> {
     P::ALL.iter().copied().filter(|property| property.is_always())
 }
 
-/// Defines a [`Property`] type. Each variant is an invariant (`always`) or a reachability property
-/// (`sometimes`), with its label and its description.
+/// Defines a [`Property`] type. Each variant is an invariant that the event log's checkers share
+/// (`logged`), one that only the model checks (`always`) or a reachability property (`sometimes`).
+/// The last two have their own label. A description follows.
 macro_rules! properties {
-    ($(#[$about:meta])* $type:ident: $($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $description:literal,)+) => {
+    ($(#[$about:meta])* $type:ident: $($(#[$doc:meta])* $name:ident: $kind:ident $label:tt $description:literal,)+) => {
         $(#[$about])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum $type { $($(#[$doc])* $name,)+ }
@@ -70,8 +79,12 @@ macro_rules! properties {
         impl $crate::model::Property for $type {
             const ALL: &'static [Self] = &[$(Self::$name,)+];
 
+            fn invariant(self) -> Option<protocol::invariant::Invariant> {
+                match self { $(Self::$name => properties!(@invariant $kind $label),)+ }
+            }
+
             fn label(self) -> &'static str {
-                match self { $(Self::$name => $label,)+ }
+                match self { $(Self::$name => properties!(@label $kind $label),)+ }
             }
 
             fn description(self) -> &'static str {
@@ -79,7 +92,7 @@ macro_rules! properties {
             }
 
             fn is_always(self) -> bool {
-                match self { $(Self::$name => stringify!($kind) == "always",)+ }
+                match self { $(Self::$name => stringify!($kind) != "sometimes",)+ }
             }
 
             fn bit(self) -> u32 {
@@ -87,5 +100,9 @@ macro_rules! properties {
             }
         }
     };
+    (@invariant logged $invariant:ident) => { Some(protocol::invariant::Invariant::$invariant) };
+    (@invariant $kind:ident $label:literal) => { None };
+    (@label logged $invariant:ident) => { protocol::invariant::Invariant::$invariant.label() };
+    (@label $kind:ident $label:literal) => { $label };
 }
 pub(crate) use properties;

@@ -9,36 +9,36 @@ properties! {
     /// An invariant or a reachability property of a transfer.
     TransferProperty:
     /// AC1, agreement: no participant's outcome differs from another's or from the decision.
-    Agreement: always "agreement"
+    Agreement: logged Agreement
         "One participant committed a transaction that another participant or the \
          coordinator aborted.",
     /// AC2, validity: the transaction commits only if every participant has prepared.
-    Validity: always "validity"
+    Validity: logged Validity
         "The transaction committed even though not every participant had prepared its part.",
     /// AC3, stability: a decision is never reversed.
-    Stability: always "stability"
+    Stability: logged Stability
         "A decision was made and then reversed.",
     /// AC4, termination: no in-doubt participant is deadlocked.
-    Termination: always "termination"
+    Termination: logged NobodyStuck
         "A participant is blocked forever: it is in doubt, no message is in flight and no \
          alarm is set.",
     /// AC4: no reservation remains after the transaction has finished.
-    NoOrphanedReservation: always "no orphaned reservations"
+    NoOrphanedReservation: logged NothingLeftPrepared
         "The transaction has finished, but a participant still holds a reservation for it.",
     /// All clients receive the same outcome.
-    ConsistentResponses: always "consistent responses"
+    ConsistentResponses: logged SameOutcomeTold
         "Two clients received different outcomes for the same transaction.",
     /// A client receives an outcome only after it is decided, and it matches the decision.
     ResponseMatchesDecision: always "response matches the decision"
         "A client received an outcome that doesn't match the decision.",
     /// No account is overdrawn.
-    NoOverdraft: always "no overdraft"
+    NoOverdraft: logged NoOverdraft
         "An account has a negative balance.",
     /// The total balance is unchanged once every participant has learned the decision.
-    MoneyConserved: always "money conserved"
+    MoneyConserved: logged MoneyConserved
         "Every participant has learned the outcome, but the total balance has changed.",
     /// A client receives "committed" only if the committed legs match its request.
-    ResultMatchesRequest: always "result matches the request"
+    ResultMatchesRequest: logged ResultMatchesRequest
         "A client was told that its transfer committed, but the committed transfer \
          differs from its request.",
     /// Reachable: every participant commits and the transaction finishes.

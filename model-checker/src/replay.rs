@@ -5,6 +5,8 @@ use core::fmt::Write as _;
 use protocol::rules::Rules;
 use serde::{Deserialize, Serialize};
 
+use crate::model::Property;
+
 /// Why a schedule cannot be replayed on Durable Objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unplayable {
@@ -12,8 +14,6 @@ pub enum Unplayable {
     BetweenTwoWrites,
     /// The schedule needs more clients than a replay has names for.
     TooManyCallers,
-    /// The schedule needs two processes with the same holder name.
-    OneName,
 }
 
 impl core::fmt::Display for Unplayable {
@@ -23,10 +23,6 @@ impl core::fmt::Display for Unplayable {
                 "This schedule can't be replayed, because it has an event between two writes of \
                  one step. The current Durable Objects runtime commits both writes together, \
                  unless the object awaits external I/O between them."
-            }
-            Self::OneName => {
-                "This schedule can't be replayed: it needs two processes with the same holder \
-                 name, and scripted clients have distinct names."
             }
             Self::TooManyCallers => {
                 "This schedule can't be replayed: it needs more clients than a replay supports."
@@ -60,6 +56,13 @@ impl Replay {
     pub(crate) fn begin_step(&mut self, id: String, title: &str, description: &str) {
         self.line(format_args!("\nstep {id} \"{title}\""));
         self.steps.push(Step { id, title: title.to_owned(), description: description.to_owned() });
+    }
+
+    /// Ends the script by asserting each violation, which also makes the page check for it.
+    pub(crate) fn expect_broken(&mut self, violated: &[impl Property]) {
+        for invariant in violated.iter().filter_map(|property| property.invariant()) {
+            self.line(format_args!("  expect broken {}", invariant.keyword()));
+        }
     }
 
     pub(crate) fn line(&mut self, line: core::fmt::Arguments<'_>) {

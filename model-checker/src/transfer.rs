@@ -234,6 +234,26 @@ impl Action {
 }
 
 impl TransferModel {
+    /// Changes the extra request and the bounds, so that a search finds what `rule` prevents.
+    pub fn exercise(&mut self, rule: &str) {
+        match (rule, self.extra_request) {
+            ("notice_lost_log", _) => {
+                self.bounds.storage_losses = 1;
+                self.bounds.inquiries = self.bounds.inquiries.max(1);
+            }
+            ("reserve_holds", ExtraRequest::Nothing) => {
+                self.extra_request = ExtraRequest::SecondTransfer;
+            }
+            ("compare_legs", ExtraRequest::Nothing) => self.extra_request = ExtraRequest::OtherLegs,
+            ("reject_duplicate_legs", ExtraRequest::Nothing) => {
+                self.extra_request = ExtraRequest::TwiceNamed;
+                // With a third leg, a second client would take the search past its limit of states.
+                self.bounds.runs = 1;
+            }
+            _ => {}
+        }
+    }
+
     /// Returns the number of transactions.
     pub fn n_transactions(&self) -> u8 {
         if self.extra_request == ExtraRequest::SecondTransfer { 2 } else { 1 }

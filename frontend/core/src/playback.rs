@@ -111,6 +111,7 @@ impl Playback {
     /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
     pub fn for_script(script: &Script, variant: &str) -> Self {
         let mut log = Self::new(script.preset(variant));
+        log.checkers = Checkers::with(&script.named_invariants(variant));
         let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
         for line in lines.filter(|line| line.only.includes(variant)) {
             if let Command::Client { action, .. } = &line.command
@@ -214,9 +215,25 @@ impl Playback {
 
     /// A copy that has only the first `n_events`.
     pub fn prefix(&self, n_events: usize) -> Self {
+        self.prefix_checking(n_events, self.requested_invariants())
+    }
+
+    /// The invariants that are checked only because the script names them.
+    pub(crate) fn requested_invariants(&self) -> &[Invariant] {
+        self.checkers.requested()
+    }
+
+    /// The same run, as if its script had named these `invariants`.
+    pub(crate) fn checking(self, invariants: &[Invariant]) -> Self {
+        let is_changed = invariants.iter().any(|it| it.is_on_request());
+        if is_changed { self.prefix_checking(self.len(), invariants) } else { self }
+    }
+
+    fn prefix_checking(&self, n_events: usize, invariants: &[Invariant]) -> Self {
         let initial = self.checkpoints[0].clone();
         let mut prefix =
             Self { checkpoints: vec![initial.clone()], latest: initial, ..Self::default() };
+        prefix.checkers = Checkers::with(invariants);
         self.entries.iter().take(n_events).for_each(|entry| prefix.push(Arc::clone(&entry.event)));
         prefix
     }

@@ -349,8 +349,8 @@ fn result(search: Search) -> AnyView {
                 view! {
                     <p>
                         <b>{rules}</b>
-                        ": a second line of defense against faulty participants, lost storage or \
-                         operator intervention. This search found no schedule that needs it."
+                        ": a second line of defense against invalid requests, faulty participants, \
+                         lost storage or operator intervention. This search found no schedule that needs it."
                     </p>
                 }
             })}

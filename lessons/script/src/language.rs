@@ -8,6 +8,7 @@ mod client_command;
 mod object_command;
 mod parse;
 mod print;
+mod invariants;
 mod normalize;
 mod reference;
 mod rule;

@@ -72,6 +72,20 @@ pub struct LeaseModel {
 }
 
 impl LeaseModel {
+    /// Changes the workload and the bounds, so that a search finds what `rule` prevents.
+    pub fn exercise(&mut self, rule: &str) {
+        if self.workload == Workload::Write {
+            self.workload = workload_for(rule);
+        }
+        // These rules matter only if the corresponding fault can occur.
+        match rule {
+            "monotonic_clock" => self.bounds.clock_jumps = 1,
+            "atomic_write" => self.bounds.crashes = 1,
+            "notice_lost_storage" => self.bounds.losses = 1,
+            _ => {}
+        }
+    }
+
     /// Expands the workload and bounds into a state space.
     pub fn state_space(&self) -> LeaseStateSpace {
         let LeaseBounds { ticks, clock_jumps, retries, crashes, losses } = self.bounds;
@@ -98,6 +112,21 @@ impl LeaseModel {
             Workload::ReadFirst => Plan { reads_first: true, ..plan },
         };
         LeaseStateSpace { plan, lease: self.lease, fence: self.fence }
+    }
+}
+
+/// Returns the workload that exercises `rule`.
+fn workload_for(rule: &str) -> Workload {
+    match rule {
+        "renew_proves_grant" | "keep_token" => Workload::Renew,
+        "holder_has_nonce" => Workload::Twins,
+        "check_not_after" | "check_waiter_deadline" => Workload::Queue,
+        "fifo_queue" => Workload::Return,
+        "keep_lock_delay" => Workload::LockDelay,
+        "fence_per_lease" => Workload::OwnKeys,
+        "atomic_write" | "check_sequence" => Workload::TwoKeys,
+        "check_version" => Workload::ReadFirst,
+        _ => Workload::Write,
     }
 }
 

@@ -9,25 +9,25 @@ properties! {
     /// An invariant or a reachability property of a lease.
     LeaseProperty:
     /// Each grant has a higher token than every grant before it.
-    TokensRise: always "monotonic tokens"
+    TokensRise: logged TokensRise
         "A grant's fencing token was not higher than that of an earlier grant.",
     /// No grant while another client's grant has time left by the authority's clock.
-    OneHolder: always "mutual exclusion"
+    OneHolder: logged OneHolder
         "Two clients hold the lease at once, by the lock service's own clock.",
     /// After a grant expires, no other client is granted the lease during its lock delay.
-    LockDelayKept: always "lock delay respected"
+    LockDelayKept: logged LockDelayKept
         "The lease was granted during the lock delay that the previous holder had requested.",
     /// A request ID produces at most one grant, however often it is delivered.
-    OneGrantPerRequest: always "one grant per request"
+    OneGrantPerRequest: logged OneGrantPerRequest
         "One request led to two grants.",
     /// No request is granted after its own deadline.
-    NoLateGrant: always "no late grant"
+    NoLateGrant: logged NoLateGrant
         "A request was granted after its deadline.",
     /// No client is granted the lease ahead of an earlier client that is still waiting.
-    FirstComeFirstServed: always "first come, first served"
+    FirstComeFirstServed: logged FirstComeFirstServed
         "A client was granted the lease ahead of a client that had queued earlier.",
     /// No client is granted the lease after its wait has expired.
-    NoGrantToExpiredWaiter: always "no grant to expired waiters"
+    NoGrantToExpiredWaiter: logged NoGrantToExpiredWaiter
         "The lease was granted to a client that had stopped waiting.",
     /// A "granted" response with a nonzero TTL refers to the current grant.
     GrantedMeansHeld: always "no stale grant responses"
@@ -36,28 +36,28 @@ properties! {
     NoAlarmLoop: always "no alarm loop"
         "The alarm fired and is immediately due again.",
     /// Writes to one key are applied in token order.
-    EffectsInTokenOrder: always "writes in token order"
+    EffectsInTokenOrder: logged EffectsInTokenOrder
         "A write with an older token was applied after a write with a newer token.",
     /// No stale write is applied once a newer holder has claimed, read or written.
-    NoOlderEffect: always "no stale writes"
+    NoOlderEffect: logged NoOlderEffect
         "The resource applied a stale holder's write after a newer holder had accessed it.",
     /// No stale read is served once a newer holder has accessed the resource.
-    NoOlderRead: always "no stale reads"
+    NoOlderRead: logged NoOlderRead
         "The resource served a stale holder's read after a newer holder had accessed it.",
     /// No client overwrites another client's write without having read it.
-    NoLostUpdate: always "no lost updates"
+    NoLostUpdate: logged NoLostUpdate
         "A client overwrote another client's write without having read it.",
     /// A write is applied at most once per idempotency key (`write_id`).
-    OneEffectPerWriteId: always "no duplicate writes"
+    OneEffectPerWriteId: logged OneEffectPerWriteId
         "The same write was applied twice.",
     /// The response to a retry of an applied write reports that it was applied.
-    OutcomeLearnt: always "retries report the outcome"
+    OutcomeLearnt: logged OutcomeLearnt
         "A write was applied, but the response to its retry didn't say so.",
     /// A write raises the high-water mark if and only if its value is stored.
-    AllOrNothing: always "atomic writes"
+    AllOrNothing: logged AllOrNothing
         "A write passed the token check, but a crash lost its value.",
     /// The writes under one grant are applied in sequence number order.
-    WritesInSequence: always "writes in sequence"
+    WritesInSequence: logged WritesInSequence
         "Two writes under the same grant were applied out of order.",
     /// Each client has a write applied.
     BothWrite: sometimes "both write"

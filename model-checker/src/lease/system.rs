@@ -20,7 +20,7 @@ use super::property::LeaseProperty;
 use crate::model::Property as _;
 
 /// The clock's initial value.
-pub(super) const START_MS: u64 = 1_000;
+const START_MS: u64 = 1_000;
 
 /// The state space of a client plan under a set of rules.
 #[derive(Clone, Copy, Debug)]
@@ -132,7 +132,7 @@ impl fmt::Display for Action {
                 write!(f, "persisted: {message}{}", suffix(*is_received))
             }
             Self::Tick => f.write_str("one TTL elapses"),
-            Self::StepBack => f.write_str("the clock jumps back"),
+            Self::StepBack => f.write_str("the clock steps back"),
             Self::Alarm => f.write_str("the alarm fires"),
             Self::Crash => f.write_str("the resource crashes"),
             Self::LoseLease => f.write_str("the lock service loses its storage"),
@@ -159,7 +159,7 @@ impl fmt::Display for Message {
 }
 
 /// Returns the bit index of write `n` in [`LeaseState::applied`].
-pub(super) fn write_bit(message: &Message, n: u8) -> u8 {
+fn write_bit(message: &Message, n: u8) -> u8 {
     (message.client * 4 + message.round) * 2 + n
 }
 

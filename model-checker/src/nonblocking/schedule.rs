@@ -59,14 +59,7 @@ pub fn replay(
         expect_changes(&mut replay, &state, &next);
         state = next;
     }
-    for invariant in invariants {
-        let name = match invariant {
-            TransferProperty::Agreement => "agreement",
-            TransferProperty::MoneyConserved => "money_conserved",
-            _ => continue,
-        };
-        replay.line(format_args!("  expect broken {name}"));
-    }
+    replay.expect_broken(invariants);
     Ok(replay)
 }
 

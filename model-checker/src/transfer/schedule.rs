@@ -82,7 +82,8 @@ pub fn replay(
             replay.line(format_args!("  wait {SETTLE_TIME}"));
         }
     }
-    expect_final_state(&mut replay, invariants, &simulation.state);
+    expect_final_state(&mut replay, &simulation.state);
+    replay.expect_broken(invariants);
     Ok(replay)
 }
 
@@ -127,8 +128,8 @@ fn setup(replay: &mut Replay, model: &TransferModel, clients: &[&str]) {
     }
 }
 
-/// Adds `expect` lines for the final state, and for each violation that the event log can show.
-fn expect_final_state(replay: &mut Replay, invariants: &[TransferProperty], state: &TransferState) {
+/// Adds `expect` lines for the final state.
+fn expect_final_state(replay: &mut Replay, state: &TransferState) {
     for AccountSummary { account, balance, holds } in state.account_summaries() {
         if let Some(balance) = balance {
             replay.line(format_args!("  expect {account}.balance={balance}"));
@@ -136,18 +137,6 @@ fn expect_final_state(replay: &mut Replay, invariants: &[TransferProperty], stat
         for (transaction, hold) in holds {
             replay.line(format_args!("  expect {account}.{transaction}={}", hold.as_str()));
         }
-    }
-    for invariant in invariants {
-        let name = match invariant {
-            TransferProperty::Agreement => "agreement",
-            TransferProperty::Stability => "stability",
-            TransferProperty::ConsistentResponses => "same_outcome_told",
-            TransferProperty::NoOverdraft => "no_overdraft",
-            TransferProperty::MoneyConserved => "money_conserved",
-            // The event log has no check for this invariant.
-            _ => continue,
-        };
-        replay.line(format_args!("  expect broken {name}"));
     }
 }
 

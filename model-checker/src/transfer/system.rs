@@ -347,7 +347,9 @@ impl TransferState {
             | TraceKind::TransactionDone { decision } => {
                 let holds = |account: &HashedArc<Account>| {
                     let hold = account.record().holds.get(&txn(index));
-                    hold.is_some_and(|hold| hold.state != HoldState::Aborted)
+                    // A tombstone has no amount. A participant that aborted after it voted yes
+                    // violates agreement instead.
+                    hold.is_some_and(|hold| hold.state != HoldState::Aborted || hold.delta != 0)
                 };
                 let all_hold = self.intact_accounts().all(holds);
                 self.flag_if(

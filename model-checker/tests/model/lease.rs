@@ -306,7 +306,7 @@ fn monotonic_clock_off_violates_only_the_one_holder_invariant() {
         delivered: A requests the lease
         one TTL elapses
         the alarm fires
-        the clock jumps back
+        the clock steps back
         delivered: B requests the lease
     ",
     );

@@ -6,3 +6,4 @@ mod playing;
 mod schedules;
 mod nonblocking;
 mod transfer;
+mod violations;

@@ -6,7 +6,7 @@
 //!
 //! | Rule off | Violated invariants | Cause |
 //! |---|---|---|
-//! | `write_once_decision` | agreement, validity, stability, consistent responses, money conserved | K1 to K3: a later request decides again |
+//! | `write_once_decision` | agreement, stability, consistent responses, money conserved | K1 to K3: a later request decides again |
 //! | `alarm_records_abort_first` | as for `write_once_decision` | K4: the alarm sends ABORT without logging the decision |
 //! | `alarm_with_preparing` | termination | K6: after a crash before the decision, nothing triggers recovery |
 //! | `abort_tombstone` | no hold is left at the end | N7: PREPARE arrives after ABORT |
@@ -186,9 +186,8 @@ fn repaired_rules_are_safe_with_three_participants_and_two_requests() {
 }
 
 /// The invariants that a second decision violates.
-const DECIDED_TWICE: [TransferProperty; 5] = [
+const DECIDED_TWICE: [TransferProperty; 4] = [
     TransferProperty::Agreement,
-    TransferProperty::Validity,
     TransferProperty::Stability,
     TransferProperty::ConsistentResponses,
     TransferProperty::MoneyConserved,
@@ -198,7 +197,7 @@ const DECIDED_TWICE: [TransferProperty; 5] = [
 fn write_once_decision_off_decides_twice() {
     let model = bounded(repaired(2), |bounds| TransferBounds { crashes: 0, alarms: 0, ..bounds });
     let model = without("write_once_decision", model);
-    assert_violations(model, &DECIDED_TWICE, 14_793);
+    assert_violations(model, &DECIDED_TWICE, 14_771);
     assert_counterexample(
         model,
         TransferProperty::ConsistentResponses,
@@ -219,7 +218,7 @@ fn write_once_decision_off_decides_twice() {
 #[test]
 fn alarm_records_abort_first_off_violates_agreement() {
     let model = without("alarm_records_abort_first", without_failed_calls(repaired(2)));
-    assert_violations(model, &DECIDED_TWICE, 113_485);
+    assert_violations(model, &DECIDED_TWICE, 112_550);
     assert_counterexample(
         model,
         TransferProperty::Agreement,
@@ -324,14 +323,13 @@ fn published_rules_violate_most_invariants() {
     let model = TransferModel { rules, ..model };
     let violated = [
         TransferProperty::Agreement,
-        TransferProperty::Validity,
         TransferProperty::Stability,
         TransferProperty::NoOrphanedReservation,
         TransferProperty::ConsistentResponses,
         TransferProperty::ResponseMatchesDecision,
         TransferProperty::MoneyConserved,
     ];
-    assert_violations(model, &violated, 101_485);
+    assert_violations(model, &violated, 99_549);
     let model = TransferModel { rules, ..one_run(2) };
     assert_counterexample(
         model,

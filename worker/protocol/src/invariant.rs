@@ -15,7 +15,10 @@ use crate::ids::{Label, NodeId};
 use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Grant;
 
+mod accesses;
 mod coverage;
+mod grants;
+mod history;
 mod ledger;
 mod retries;
 mod scope;
@@ -76,6 +79,27 @@ pub enum Invariant {
     MoneyConserved,
     /// Every caller receives the same outcome.
     SameOutcomeTold,
+    // The rest are checked on request.
+    /// After a lease expires, no other client is granted it during the holder's lock delay.
+    LockDelayKept,
+    /// A request ID leads to at most one grant, however often it is delivered.
+    OneGrantPerRequest,
+    /// No request is granted after its own deadline.
+    NoLateGrant,
+    /// No request is granted ahead of an earlier one that is still waiting.
+    FirstComeFirstServed,
+    /// No client is granted the lease after its wait has expired.
+    NoGrantToExpiredWaiter,
+    /// Once a newer holder has claimed, read or written, no read under an older grant is served.
+    NoOlderRead,
+    /// The retry of an applied write is never rejected.
+    OutcomeLearnt,
+    /// A write that passes the token check also stores its value.
+    AllOrNothing,
+    /// The writes under one grant are applied in the order of their sequence numbers.
+    WritesInSequence,
+    /// A `committed` response is about the legs that the client sent.
+    ResultMatchesRequest,
 }
 
 impl Invariant {
@@ -109,6 +133,16 @@ impl Invariant {
             Self::NoOverdraft => "no overdraft",
             Self::MoneyConserved => "money conserved",
             Self::SameOutcomeTold => "consistent responses",
+            Self::LockDelayKept => "lock delay respected",
+            Self::OneGrantPerRequest => "one grant per request",
+            Self::NoLateGrant => "no late grant",
+            Self::FirstComeFirstServed => "first come, first served",
+            Self::NoGrantToExpiredWaiter => "no grant to expired waiters",
+            Self::NoOlderRead => "no stale reads",
+            Self::OutcomeLearnt => "retries report the outcome",
+            Self::AllOrNothing => "atomic writes",
+            Self::WritesInSequence => "writes in sequence",
+            Self::ResultMatchesRequest => "result matches the request",
         }
     }
 
@@ -124,7 +158,7 @@ impl Invariant {
             Self::EffectsInTokenOrder => "Writes to each key are applied in token order.",
             Self::NoOlderEffect => {
                 "Once a newer holder has claimed, read or written, no write with an older \
-                 token is applied."
+                 grant is applied."
             }
             Self::NoLostUpdate => {
                 "A client that has read a key never overwrites a value it has not seen."
@@ -153,8 +187,8 @@ impl Invariant {
             }
             Self::NobodyStuck => {
                 "Every in-doubt participant eventually learns the outcome. A coordinator \
-                 violates this if it crashes mid-transaction with no alarm to start \
-                 recovery."
+                 violates this if it crashes or a message is lost mid-transaction, with no alarm to \
+                 start recovery."
             }
             Self::NoOverdraft => "No balance falls below $0.",
             Self::MoneyConserved => {
@@ -162,6 +196,33 @@ impl Invariant {
                  credits."
             }
             Self::SameOutcomeTold => "Every client gets the same outcome for a transaction.",
+            Self::LockDelayKept => {
+                "After a lease expires, no other client is granted it during the \
+                 holder's lock delay."
+            }
+            Self::OneGrantPerRequest => {
+                "A request ID leads to at most one grant, however often it is delivered."
+            }
+            Self::NoLateGrant => "No request is granted after its own deadline.",
+            Self::FirstComeFirstServed => {
+                "No request is granted ahead of an earlier one that is still waiting."
+            }
+            Self::NoGrantToExpiredWaiter => {
+                "No client is granted the lease after its wait has expired."
+            }
+            Self::NoOlderRead => {
+                "Once a newer holder has claimed, read or written, no read under an older \
+                 grant is served."
+            }
+            Self::OutcomeLearnt => "The retry of an applied write is never rejected.",
+            Self::AllOrNothing => "A write that passes the token check also stores its value.",
+            Self::WritesInSequence => {
+                "The writes under one grant are applied in the order of their sequence numbers."
+            }
+            Self::ResultMatchesRequest => {
+                "A client is told that its transfer committed only if the committed legs are \
+                 the ones that it sent."
+            }
         }
     }
 
@@ -169,14 +230,19 @@ impl Invariant {
     /// rule keeps writes in order unless the client numbers them, so a script must ask for it by
     /// name. A page still reports a violation.
     pub fn is_opt_in(self) -> bool {
-        self == Self::NoReorderedWrite
+        self == Self::NoReorderedWrite || self.is_on_request()
     }
 
     /// Whether this event makes the invariant relevant.
     fn is_relevant_to(self, kind: &TraceKind) -> bool {
         match self {
             Self::StatedRules => matches!(kind, TraceKind::RuleStated { .. }),
-            Self::TokensRise => matches!(kind, TraceKind::LeaseGranted { .. }),
+            Self::TokensRise
+            | Self::LockDelayKept
+            | Self::OneGrantPerRequest
+            | Self::NoLateGrant
+            | Self::FirstComeFirstServed
+            | Self::NoGrantToExpiredWaiter => matches!(kind, TraceKind::LeaseGranted { .. }),
             Self::OneHolder => matches!(
                 kind,
                 TraceKind::LeaseGranted { .. }
@@ -186,13 +252,18 @@ impl Invariant {
             Self::NoOlderEffect if matches!(kind, TraceKind::Prepared { under: Some(_), .. }) => {
                 true
             }
-            Self::EffectsInTokenOrder | Self::NoOlderEffect | Self::NoLostUpdate => matches!(
+            Self::EffectsInTokenOrder
+            | Self::NoOlderEffect
+            | Self::NoLostUpdate
+            | Self::NoOlderRead
+            | Self::AllOrNothing
+            | Self::WritesInSequence => matches!(
                 kind,
                 TraceKind::WriteApplied { .. }
                     | TraceKind::WriteRefused { .. }
                     | TraceKind::ValueRead { .. }
             ),
-            Self::OneEffectPerWriteId => {
+            Self::OneEffectPerWriteId | Self::OutcomeLearnt => {
                 matches!(kind, TraceKind::WriteApplied { write_id: Some(_), .. })
             }
             Self::NoReorderedWrite => {
@@ -214,7 +285,8 @@ impl Invariant {
             | Self::NothingLeftPrepared
             | Self::NobodyStuck
             | Self::MoneyConserved
-            | Self::SameOutcomeTold => matches!(kind, TraceKind::PreparingRecorded { .. }),
+            | Self::SameOutcomeTold
+            | Self::ResultMatchesRequest => matches!(kind, TraceKind::PreparingRecorded { .. }),
             Self::NoOverdraft => matches!(kind, TraceKind::AccountOpened { .. }),
         }
     }
@@ -257,6 +329,7 @@ pub struct Checkers {
     numbers: BTreeMap<NodeId, u64>,
     shard_of_key: BTreeMap<Label, NodeId>,
     sealed: BTreeSet<NodeId>,
+    history: history::History,
     holders: holders::Holders,
     order: order::Order,
     stated: stated::StatedRules,
@@ -366,6 +439,7 @@ impl Checkers {
             TraceKind::WorkDone { key, .. } => self.check_shard_of_key(event, key),
             _ => {}
         }
+        self.check_history(event);
         if let Some(sentence) = lost_update {
             self.report(Invariant::NoLostUpdate, event, sentence);
         }

@@ -414,7 +414,7 @@ impl Request {
             to,
             operation: self.operation().into(),
             summary: self.summary(),
-            params: self.params(),
+            params: Box::new(self.params()),
         }
     }
 
@@ -429,15 +429,27 @@ impl Request {
             | Self::ClaimAccount(Claim { token, .. }) => {
                 RequestParams { token: Some(*token), ..empty }
             }
-            Self::Write(Write { token, key, value, .. }) => {
-                let (key, value) = (Some(key.clone()), Some(value.get()));
-                RequestParams { token: Some(*token), key, value, ..empty }
-            }
-            Self::Lock(lock) => RequestParams { lock_value: Some(lock.value.clone()), ..empty },
+            Self::Acquire(acquire) => RequestParams {
+                id: acquire.request_id.clone(),
+                wait_ms: acquire.wait_ms.map(u64::from),
+                not_after_ms: acquire.not_after_ms.map(u64::from),
+                ..empty
+            },
+            Self::Write(Write { token, key, value, write_id, seq, .. }) => RequestParams {
+                token: Some(*token),
+                key: Some(key.clone()),
+                id: write_id.clone(),
+                value: Some(value.get()),
+                seq: seq.map(u64::from),
+                ..empty
+            },
             Self::Read(Read { token, key, .. }) => {
                 RequestParams { token: *token, key: Some(key.clone()), ..empty }
             }
-            Self::Apply(apply) => RequestParams { op: Some(apply.op.clone()), ..empty },
+            Self::Lock(lock) => RequestParams { lock_value: Some(lock.value.clone()), ..empty },
+            Self::Apply(apply) => {
+                RequestParams { op: Some(apply.op.clone()), id: apply.op_id.clone(), ..empty }
+            }
             Self::Run(run) => RequestParams { legs: Some(run.legs.clone()), ..empty },
             _ => empty,
         }

@@ -10,7 +10,7 @@ use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::verdict::{Damage, Finding, fenced_by, transaction_of};
 use crate::playback::{Code, Playback, is_storage_loss};
 
-mod wording;
+mod clauses;
 #[cfg(test)]
 mod tests;
 

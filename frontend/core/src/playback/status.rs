@@ -10,6 +10,7 @@ use protocol::trace::TraceKind;
 
 use super::Playback;
 use super::intervals::IntervalKind;
+use super::transfer::stalled_coordinator;
 
 /// What the page shows for an invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,8 +19,8 @@ pub enum Status {
     NotChecked,
     /// No violation so far.
     Holds,
-    /// Violated. For termination: a participant is in doubt after its coordinator crashed with no
-    /// alarm set.
+    /// Violated. For termination: a participant is in doubt after a fault, and its coordinator has
+    /// no alarm set.
     Violated,
     /// Termination only: a participant is in doubt.
     Blocked,
@@ -81,7 +82,7 @@ impl Playback {
             return if violations.next().is_some() { Status::Violated } else { Status::Holds };
         }
         let stalled: Vec<_> =
-            violations.filter_map(|(index, _)| Some(self.event(index)?.node.name())).collect();
+            violations.map(|(index, _)| stalled_coordinator(self.at(index)).name()).collect();
         let mut status = Status::Holds;
         for interval in self.intervals().before(cursor) {
             let IntervalKind::Doubt(transaction) = &interval.kind else { continue };

@@ -1,6 +1,7 @@
 //! How far a transfer has come, by its participants' own records.
 
 use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, Hold, HoldState};
 
@@ -75,6 +76,20 @@ pub(crate) fn open_transfer(snapshot: &Snapshot, account: &NodeId) -> Option<Nam
             || awaited_legs(snapshot, account).any(|(awaited, _)| awaited == *name)
     };
     transactions(snapshot).map(|(name, _)| name).rfind(is_open).cloned()
+}
+
+/// The coordinator whose transaction `event` has stalled. Its last message can end at a participant.
+pub(crate) fn stalled_coordinator(event: &TraceEvent) -> &NodeId {
+    match &event.kind {
+        TraceKind::MessageDropped { to: peer, .. }
+        | TraceKind::MessageFailed { to: peer, .. }
+        | TraceKind::MessageDelivered { from: peer, .. }
+            if peer.object_kind() == Some(ObjectKind::Transaction) =>
+        {
+            peer
+        }
+        _ => &event.node,
+    }
 }
 
 pub(crate) fn coordinator(transfer: &Name) -> NodeId {

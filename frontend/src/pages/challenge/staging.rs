@@ -90,6 +90,6 @@ mod tests {
         let moves = ["prepare-alice", "prepare-bob", "commit-alice", "timeout-bob"];
         let (all, reason) = drawn("strand-a-reservation", Some("expire"), &moves, 4);
         assert!(all.iter().any(|label| label == "Bob aborts alone"), "{all:?}");
-        assert!(reason.starts_with("The added code made Bob abort"), "{reason}");
+        assert!(reason.starts_with("The added code forced ABORT at Bob"), "{reason}");
     }
 }

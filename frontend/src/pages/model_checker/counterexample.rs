@@ -118,13 +118,12 @@ pub(super) fn lesson(
         }
         ModelChoice::Lease(_) => {
             "Each request is sent at the step where it arrives, with the fencing token that its \
-             client had when it created the request. Time advances only on the lock service's clock"
+             client had when it created the request. Clocks are held, and advance only in a step that says so"
         }
     };
     let rules = cause(plan, counterexample.relevant_rules.as_deref());
     let url = escape_attribute(&url(plan, invariant));
     let descriptions = counterexample.descriptions.join(" ");
-    // The last step states the violation, because the event log cannot check every invariant.
     let n_steps = replay.steps.len();
     let steps = replay.steps.iter().enumerate().map(|(nth, step)| StepProse {
         id: step.id.clone(),

@@ -12,10 +12,13 @@ pub(super) fn diagram(script: &str) -> AnyView {
         return view! { <p role="alert">"This schedule could not be simulated."</p> }.into_any();
     };
     let mut snapshot = log.snapshot_at(log.len());
-    // The model has no setup and no clock, and its script holds messages only to order them.
+    // The model has no setup, and its script holds messages only to order them.
     snapshot.emphasis.scenario_start = log.steps().first().map_or(0, |step| step.start);
     snapshot.emphasis.is_paced = true;
-    snapshot.hide_timers();
+    // Only the lease model has a clock.
+    if !snapshot.holds_time() {
+        snapshot.hide_timers();
+    }
     let (playback, snapshot) = (Signal::stored(log), Signal::stored(snapshot));
     // The width is only a first guess, until the diagram has measured itself.
     provide_context(StillSize(760.0, None));

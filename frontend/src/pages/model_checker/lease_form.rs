@@ -162,21 +162,6 @@ fn is_on(model: &LeaseModel, rule: &str) -> bool {
     all.any(|(name, value)| name == rule && value == RuleValue::Switch(true))
 }
 
-/// Returns the workload that exercises `rule`.
-fn workload_for(rule: &str) -> Workload {
-    match rule {
-        "renew_proves_grant" | "keep_token" => Workload::Renew,
-        "holder_has_nonce" => Workload::Twins,
-        "check_not_after" | "check_waiter_deadline" => Workload::Queue,
-        "fifo_queue" => Workload::Return,
-        "keep_lock_delay" => Workload::LockDelay,
-        "fence_per_lease" => Workload::OwnKeys,
-        "atomic_write" | "check_sequence" => Workload::TwoKeys,
-        "check_version" => Workload::ReadFirst,
-        _ => Workload::Write,
-    }
-}
-
 /// The model's rules, workload and bounds.
 #[component]
 pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
@@ -230,15 +215,8 @@ fn rule_switch(model: RwSignal<LeaseModel>, rule: &'static str) -> AnyView {
     let set = move |on: bool| {
         model.update(|model| {
             set_rule(model, rule, on);
-            if !on && model.workload == Workload::Write {
-                model.workload = workload_for(rule);
-            }
-            // These rules matter only if the corresponding fault can occur.
-            match rule {
-                "monotonic_clock" if !on => model.bounds.clock_jumps = 1,
-                "atomic_write" if !on => model.bounds.crashes = 1,
-                NOTICE_LOST_STORAGE if !on => model.bounds.losses = 1,
-                _ => {}
+            if !on {
+                model.exercise(rule);
             }
         });
     };

@@ -115,19 +115,14 @@ pub(super) fn write_query(model: &TransferModel, query: &web_sys::UrlSearchParam
     }
 }
 
-/// Returns the extra request needed to exercise `rule`, if a single valid transfer does not.
-fn extra_request_for(rule: &str) -> Option<ExtraRequest> {
-    match rule {
-        "reserve_holds" => Some(ExtraRequest::SecondTransfer),
-        "compare_legs" => Some(ExtraRequest::OtherLegs),
-        "reject_duplicate_legs" => Some(ExtraRequest::TwiceNamed),
-        _ => None,
-    }
-}
-
 /// Second lines of defense: no schedule needs these rules while all the others are enabled.
-const REDUNDANT_RULES: [&str; 4] =
-    ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
+const REDUNDANT_RULES: [&str; 5] = [
+    "typed_acks",
+    "raise_fence",
+    "atomic_phase_and_alarm",
+    "reject_duplicate_legs",
+    "ask_coordinator",
+];
 
 /// Lists the disabled rules, if all of them are redundant safeguards.
 pub(super) fn redundant_rules_off(model: &TransferModel) -> Option<String> {
@@ -159,7 +154,7 @@ pub(super) fn TransferFields(model: RwSignal<TransferModel>) -> impl IntoView {
             {RULES.map(|rule| rule_switch(model, rule)).into_iter().collect_view()}
             <p class="soft small">
                 "Three rules guard against double spending and invalid requests. Disabling one of \
-                 them also selects the special case below that exercises it."
+                 them also selects the special case below that exercises it, and may lower a bound."
             </p>
         </fieldset>
         <fieldset class="break-faults">
@@ -196,18 +191,8 @@ fn rule_switch(model: RwSignal<TransferModel>, rule: &'static str) -> AnyView {
         model.update(|model| {
             // Cannot fail: a test checks `RULES` against the state machine's rules.
             let _ = model.rules.set(rule, &RuleValue::Switch(on));
-            if (rule, on) == ("notice_lost_log", false) {
-                model.bounds = TransferBounds {
-                    storage_losses: 1,
-                    inquiries: model.bounds.inquiries.max(1),
-                    ..model.bounds
-                };
-            }
-            // Select the extra request that exercises this rule.
-            if let (false, ExtraRequest::Nothing, Some(extra_request)) =
-                (on, model.extra_request, extra_request_for(rule))
-            {
-                model.extra_request = extra_request;
+            if !on {
+                model.exercise(rule);
             }
         });
     };

@@ -142,9 +142,9 @@ mod tests {
     fn a_rule_is_read_however_it_is_spaced() {
         for (typed, expected) in [
             ("“R” a-1.x+b.y==200 # total", "a-1.x + b.y = 200"),
-            ("R a-1.x ≤ $49 at the end", "a-1.x <= $49 at end"),
-            ("R b.y = b.n*49 - c.balance - 1", "b.y = 49 * b.n - c.balance - 1"),
-            ("R -b.y>-5", "-b.y > -5"),
+            ("\"R\" a-1.x ≤ $49 at the end", "a-1.x <= $49 at end"),
+            ("\"R\" b.y = b.n*49 - c.balance - 1", "b.y = 49 * b.n - c.balance - 1"),
+            ("\"R\" -b.y>-5", "-b.y > -5"),
         ] {
             assert_eq!(printed(&format!("Rule {typed}")), Ok(format!("rule \"R\" {expected}")));
         }
@@ -162,7 +162,7 @@ mod tests {
             ("rule R lock.token = 1", "stores no values"),
             ("rule R c.balanse = 1", "use balance"),
             ("rule \"\" b.y = 1", "title"),
-            ("rule R b.y = 1\nrule R b.y = 2", "already exists"),
+            ("rule r b.y = 1\nrule r b.y = 2", "already exists"),
         ] {
             let problem = printed(line).unwrap_err();
             assert!(problem.contains(cause), "{line}: {problem}");

@@ -150,7 +150,7 @@ fn parse_errors_give_the_line_and_a_fix() {
         ("crash orders at lunch", "use one of now, before_persist, after_persist, after_send"),
         ("clock orders 1h", "give the offset with a sign"),
         ("wait until orders", "write: wait until orders expires"),
-        ("expect broken everything", "use one of: tokens_rise"),
+        ("expect broken everything", "use one of: stated_rules, tokens_rise"),
         ("expect nothing", "write: expect ledger.balance=110"),
         ("-> granted", "put it below a command that gets a reply"),
         ("[w] pause A", "[w] is not a variant of this script (known: v)"),

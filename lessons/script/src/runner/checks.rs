@@ -165,7 +165,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     pub(super) fn compare(&self, expectation: &Expectation) -> (bool, String) {
-        let mut checkers = Checkers::new();
+        let mut checkers = Checkers::with(expectation.invariant().as_slice());
         self.log.iter().for_each(|event| checkers.observe(event));
         // An assertion in the last step comes before the logged end.
         if let Some(last) = self.log.last().filter(|_| self.is_due_to_end()) {

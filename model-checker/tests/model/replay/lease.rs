@@ -12,7 +12,8 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 
-const WORKLOADS: [Workload; 8] = [
+pub const WORKLOADS: [Workload; 9] = [
+    Workload::Twins,
     Workload::Write,
     Workload::Renew,
     Workload::Queue,
@@ -121,13 +122,22 @@ fn search_can_target_one_invariant() {
     }
 }
 
+/// A replay turns the fence off to store its opening balance.
+#[test]
+fn setup_can_return_to_the_preset() {
+    assert_script_passes(
+        "clients A\nresource ledger\nrules ledger repaired guard=none\nrules ledger repaired\n\
+         step one \"A writes\"\nA write ledger balance=1 token=none\n-> not_claimed",
+    );
+}
+
 /// Replays random schedules. Each object must end in the state that the model predicts.
 #[test]
 fn random_schedules_replay_in_the_simulator() {
     let (mut n_played, mut problems) = (0, Vec::new());
     for seed in 0..400 {
         let mut rng = Rng::new(seed);
-        let mut model = repaired_model(WORKLOADS[rng.below(8) as usize]);
+        let mut model = repaired_model(WORKLOADS[rng.below(9) as usize]);
         for (rule, value) in model.lease.entries() {
             if value == RuleValue::Switch(true) && rng.chance(15) {
                 model.lease.set(rule, &RuleValue::Switch(false)).unwrap();

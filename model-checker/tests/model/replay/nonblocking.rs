@@ -16,7 +16,7 @@ const DEFAULT_BOUNDS: NonblockingBounds = NonblockingBounds {
     storage_losses: 0,
 };
 
-fn repaired_model(protocol: Protocol) -> NonblockingModel {
+pub fn repaired_model(protocol: Protocol) -> NonblockingModel {
     NonblockingModel {
         protocol,
         keep_promise: true,

@@ -26,7 +26,7 @@ fn without(rule: &str) -> TwoPhaseRules {
     rules
 }
 
-fn two_accounts(rules: TwoPhaseRules) -> TransferModel {
+pub fn two_accounts(rules: TwoPhaseRules) -> TransferModel {
     TransferModel {
         rules,
         n_accounts: 2,
@@ -63,7 +63,7 @@ fn step_titles_name_both_decisions_of_a_reversal() {
 
 #[test]
 fn disabling_each_required_rule_yields_a_replayable_counterexample() {
-    use TransferProperty::{Agreement, NoOrphanedReservation, Stability, Termination, Validity};
+    use TransferProperty::{Agreement, NoOrphanedReservation, Stability, Termination};
     assert_replayable_violation(
         two_accounts(without("write_once_decision")),
         &[Stability],
@@ -76,10 +76,9 @@ fn disabling_each_required_rule_yields_a_replayable_counterexample() {
         5,
         119,
     );
-    let both = [Agreement, Validity];
     assert_replayable_violation(
         two_accounts(without("alarm_records_abort_first")),
-        &both,
+        &[Agreement],
         7,
         2_276,
     );

@@ -9,12 +9,21 @@ impl Invariant {
     /// The kinds of object whose events the checker reads. It says nothing about any other kind.
     pub fn checked_kinds(self) -> &'static [ObjectKind] {
         match self {
+            Self::TokensRise
+            | Self::LockDelayKept
+            | Self::OneGrantPerRequest
+            | Self::NoLateGrant
+            | Self::FirstComeFirstServed
+            | Self::NoGrantToExpiredWaiter => &[Lease],
             Self::StatedRules => &[Resource, Shard, Account],
-            Self::TokensRise => &[Lease],
             Self::OneHolder => &[Lease, Server, Apiserver],
-            Self::EffectsInTokenOrder | Self::NoLostUpdate | Self::OneEffectPerWriteId => {
-                &[Resource]
-            }
+            Self::EffectsInTokenOrder
+            | Self::NoLostUpdate
+            | Self::OneEffectPerWriteId
+            | Self::NoOlderRead
+            | Self::OutcomeLearnt
+            | Self::AllOrNothing
+            | Self::WritesInSequence => &[Resource],
             Self::NoOlderEffect => &[Resource, Account],
             Self::NoReorderedWrite => &[Resource, Shard],
             Self::OneOperationPerNumber | Self::OneEffectPerOpId | Self::OneShardPerKey => &[Shard],
@@ -23,7 +32,7 @@ impl Invariant {
             | Self::NothingLeftPrepared
             | Self::NobodyStuck
             | Self::MoneyConserved => &[Account, Transaction],
-            Self::Stability | Self::SameOutcomeTold => &[Transaction],
+            Self::Stability | Self::SameOutcomeTold | Self::ResultMatchesRequest => &[Transaction],
             Self::NoOverdraft => &[Account],
         }
     }
@@ -31,12 +40,21 @@ impl Invariant {
     /// The events that the checker needs, as a noun phrase: `a grant by a lease authority`.
     pub fn checked_from(self) -> &'static str {
         match self {
+            Self::TokensRise
+            | Self::LockDelayKept
+            | Self::OneGrantPerRequest
+            | Self::NoLateGrant
+            | Self::FirstComeFirstServed
+            | Self::NoGrantToExpiredWaiter => "a grant by a lock service",
             Self::StatedRules => "a `rule` line",
-            Self::TokensRise => "a grant by a lock service",
             Self::OneHolder => "a grant by a lock service, a Redlock majority or an election",
-            Self::EffectsInTokenOrder | Self::NoLostUpdate => "a read or write at a resource",
+            Self::EffectsInTokenOrder
+            | Self::NoLostUpdate
+            | Self::NoOlderRead
+            | Self::AllOrNothing
+            | Self::WritesInSequence => "a read or write at a resource",
             Self::NoOlderEffect => "a read or write at a resource, or a transfer under a lease",
-            Self::OneEffectPerWriteId => "a write with an idempotency key",
+            Self::OneEffectPerWriteId | Self::OutcomeLearnt => "a write with an idempotency key",
             Self::OneOperationPerNumber | Self::OneShardPerKey => "an operation at a shard",
             Self::OneEffectPerOpId => "a shard operation with an ID",
             Self::NoReorderedWrite => "a write at a resource, or an operation at a shard",
@@ -46,7 +64,8 @@ impl Invariant {
             | Self::NothingLeftPrepared
             | Self::NobodyStuck
             | Self::MoneyConserved
-            | Self::SameOutcomeTold => "a transaction",
+            | Self::SameOutcomeTold
+            | Self::ResultMatchesRequest => "a transaction",
             Self::NoOverdraft => "an open account",
         }
     }

@@ -7,6 +7,8 @@ use crate::ids::{Name, NodeId, ObjectKind};
 use crate::trace::{Code, ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 
+mod stall;
+
 /// A violated invariant and its description.
 pub(super) type Finding = (Invariant, String);
 
@@ -36,11 +38,12 @@ struct Transaction {
     has_lost_money: bool,
     /// Whether the coordinator has finished or has an alarm set.
     can_progress: bool,
+    traffic: stall::Traffic,
 }
 
 impl Transactions {
     pub(super) fn observe(&mut self, event: &TraceEvent) -> Vec<Finding> {
-        match &event.node {
+        let mut findings = match &event.node {
             NodeId::Object(ObjectKind::Account, account) => {
                 self.observe_participant(account, &event.kind)
             }
@@ -53,7 +56,9 @@ impl Transactions {
                 transaction.observe_coordinator(name, &event.kind)
             }
             _ => Vec::new(),
-        }
+        };
+        findings.extend(self.check_stall(event));
+        findings
     }
 
     fn observe_participant(&mut self, account: &Name, kind: &TraceKind) -> Vec<Finding> {
@@ -141,6 +146,7 @@ impl Transaction {
             TraceKind::Crashed { storage, .. }
                 if !self.can_progress && !self.in_doubt.is_empty() =>
             {
+                self.traffic.is_reported = true;
                 let stuck: Vec<&str> = self.in_doubt.iter().map(Name::as_str).collect();
                 let (role, stuck) = (
                     if stuck.len() == 1 { "participant" } else { "participants" },

@@ -42,9 +42,13 @@ pub(super) fn of(log: &Playback, finding: &Finding) -> Option<&'static str> {
     (!object.is_on(rule)).then_some(cause)
 }
 
-/// Why a coordinator will not recover from this crash by itself.
-pub(super) fn lost_recovery(crash: &TraceKind) -> &'static str {
-    if is_storage_loss(crash) { "lost its log" } else { "crashed with no alarm set" }
+/// Why a coordinator will not recover from this event by itself.
+pub(super) fn lost_recovery(event: &TraceKind) -> &'static str {
+    match event {
+        _ if is_storage_loss(event) => "lost its log",
+        TraceKind::Crashed { .. } => "crashed with no alarm set",
+        _ => "has no alarm set",
+    }
 }
 
 /// Why no fence stopped the stale write at `index`, and an event that shows it.

@@ -4,7 +4,6 @@
 //! that the run has no damage of any kind.
 
 use std::cmp::Reverse;
-use std::slice::from_ref;
 
 use protocol::ids::ObjectKind;
 use protocol::invariant::Coverage;
@@ -138,6 +137,9 @@ fn damage_name(invariant: Invariant) -> Option<&'static str> {
         Invariant::NoReorderedWrite => Some("reordered write"),
         Invariant::NothingLeftPrepared => Some("orphaned reservation"),
         Invariant::NoOverdraft => Some("overdraft"),
+        Invariant::NoOlderRead => Some("stale read"),
+        Invariant::NoLateGrant => Some("late grant"),
+        Invariant::NoGrantToExpiredWaiter => Some("grant to an expired waiter"),
         _ => None,
     }
 }
@@ -152,15 +154,13 @@ pub fn featured(keywords: &[String]) -> Vec<Invariant> {
 
 /// The invariants that a script asks about with its rules and assertions.
 pub fn purpose(script: &Script, variant: &str) -> Vec<Invariant> {
-    let lines = script.steps_of(variant).flat_map(|step| &step.lines);
-    let lines = lines.filter(|line| line.only.includes(variant));
-    let named = lines.flat_map(|line| match &line.command {
-        Command::Expect(Expectation::Holds(one) | Expectation::Broken(one)) => from_ref(one),
-        Command::Expect(Expectation::AllHold) => &DEFAULTS,
-        _ => &[],
-    });
-    let stated = (!script.rules.is_empty()).then_some(Invariant::StatedRules);
-    stated.into_iter().chain(named.copied()).collect()
+    let mut lines = script.steps_of(variant).flat_map(|step| &step.lines);
+    let all_hold = Command::Expect(Expectation::AllHold);
+    let asks_all = lines.any(|line| line.only.includes(variant) && line.command == all_hold);
+    let mut named = script.named_invariants(variant);
+    named.extend((!script.rules.is_empty()).then_some(Invariant::StatedRules));
+    named.extend(DEFAULTS.into_iter().filter(|_| asks_all));
+    named
 }
 
 /// Whether the run has done damage, in this step or an earlier one.

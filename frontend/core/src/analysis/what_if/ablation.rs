@@ -35,6 +35,7 @@ impl Ablation {
         for (step, line) in faults.take(FAULTS_MAX) {
             between_runs().await;
             let Some(replay) = simulate(&without(script, step, line)) else { continue };
+            let replay = replay.checking(log.requested_invariants());
             let after = (outcome(&replay), links(&replay));
             let fault = script.steps[step].lines[line].clone();
             if after.0.tone == Tone::Protection {

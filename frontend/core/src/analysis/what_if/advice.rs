@@ -26,8 +26,9 @@ pub async fn advice(
 ) -> Option<Advice> {
     between_runs().await;
     let has_purpose = !purpose(script, variant).is_empty();
+    let named = script.named_invariants(variant);
     let script = without_assertions(script, variant);
-    let baseline = Baseline { log: simulate(&script)?, script };
+    let baseline = Baseline { log: simulate(&script)?.checking(&named), script };
     let log = &baseline.log;
     let mut advice = Advice::default();
     let mut sentences = Vec::new();

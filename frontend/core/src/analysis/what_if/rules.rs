@@ -211,7 +211,10 @@ impl Baseline {
             // Skipping a delivery may only have put the damage off.
             simulate(&adapt::with_everything_delivered(&script))
         })?;
-        Some((Replay { script, before: outcome(&self.log) }, log))
+        Some((
+            Replay { script, before: outcome(&self.log) },
+            log.checking(self.log.requested_invariants()),
+        ))
     }
 
     fn fix(&self, change: &Change, start: Start) -> Option<(String, Replay)> {
@@ -258,7 +261,9 @@ impl Baseline {
         let code = rejection_outcome(&event.kind);
         // A sequence check holds back the request that came too early, and its client resends it.
         if code == Some(&Code::Gap) {
-            return !violations.any(|finding| finding.damage == Damage::Reordered);
+            return !violations.any(|finding| {
+                matches!(finding.damage, Damage::Reordered | Damage::OutOfSequence)
+            });
         }
         // A client that never claims is rejected whatever it sends.
         let lacks_claim = code == Some(&Code::NotClaimed);

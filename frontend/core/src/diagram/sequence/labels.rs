@@ -111,9 +111,23 @@ fn message(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
     }
 }
 
+/// The idempotency key of an update that had no result, whose event would have named it.
+fn unused_key(arrow: &Arrow<'_>) -> String {
+    let has_failed = |leg: &Leg<'_>| {
+        leg.result.is_none_or(|it| matches!(it.kind, TraceKind::Crashed { .. }))
+            && matches!(leg.end, End::Arrived | End::Lost(_))
+    };
+    let id = arrow.call.sent.kind.request_params().and_then(|params| params.id.as_ref());
+    match (id.filter(|_| has_failed(&arrow.legs[0])), arrow.call.operation) {
+        (Some(id), Verb::Write) => format!(" · key {id}"),
+        (Some(id), Verb::Apply) => format!(" · ID {id}"),
+        _ => String::new(),
+    }
+}
+
 fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
     let prefix = if arrow.call.is_duplicate { "duplicate " } else { "" };
-    let name = format!("{prefix}{}", message(arrow, snapshot));
+    let name = format!("{prefix}{}", message(arrow, snapshot)) + &unused_key(arrow);
     let [leg] = arrow.legs.as_slice() else { return name + &tally(&arrow.legs) };
     let is_hidden = |result: &TraceEvent| {
         snapshot.emphasis.hides_tokens && matches!(result.kind, TraceKind::LeaseGranted { .. })
@@ -228,7 +242,7 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
     use TraceKind::*;
     let result = result.map(|result| &result.kind);
     let (summary, params) = match &call.sent.kind {
-        RequestSent { summary, params, .. } => (summary.clone(), params.clone()),
+        RequestSent { summary, params, .. } => (summary.clone(), (**params).clone()),
         first => {
             let (_, summary, params) = infer_request(result.unwrap_or(first));
             (summary, params)

@@ -3,6 +3,7 @@
 use std::mem::discriminant;
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::RequestParams;
 use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member, skips};
@@ -203,7 +204,13 @@ fn is_same_message(a: &Arrow<'_>, b: &Arrow<'_>) -> bool {
         && (a.part, a.call.operation) == (b.part, b.call.operation)
         && a.call.is_duplicate == b.call.is_duplicate
         && a.call.sent.kind.message_params() == b.call.sent.kind.message_params()
-        && a.call.sent.kind.request_params() == b.call.sent.kind.request_params()
+        && drawn_params(a) == drawn_params(b)
+}
+
+/// Each poll for a lease has its own ID and deadline, which no label shows.
+fn drawn_params(arrow: &Arrow<'_>) -> Option<RequestParams> {
+    let params = arrow.call.sent.kind.request_params()?.clone();
+    Some(RequestParams { id: None, seq: None, wait_ms: None, not_after_ms: None, ..params })
 }
 
 fn is_same_note(a: &Note<'_>, b: &Note<'_>) -> bool {

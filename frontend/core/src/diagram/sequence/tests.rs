@@ -264,3 +264,13 @@ fn the_end_of_a_batch_with_a_key_is_not_another_request() {
     assert_in_order(&rows, &["A to s", "B to s", "s: 5 done", "s: 5 done"]);
     assert!(!rows.concat().contains("duplicate"), "{rows:#?}");
 }
+
+#[test]
+fn an_update_that_fails_shows_its_idempotency_key() {
+    let text = "clients A\nshard s\ncrash s at before_persist\nA apply s n+=1 id=k7";
+    let log = play(parse(text).unwrap(), "");
+    let snapshot = log.snapshot_at(log.len());
+    let rows = super::rows(&log, &snapshot, 0);
+    let labels = (0..rows.len()).map(|position| super::labels::label(&rows, position, &snapshot));
+    assert_eq!(labels.filter(|label| label.contains("ID k7")).count(), 1);
+}

@@ -74,6 +74,16 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
         Damage::UnmatchedLeg(delta) => (amount(delta, "never debited"), "never debited"),
         Damage::TotalChanged => (None, "total changed"),
         Damage::TwoOutcomes => (text("retry got another outcome"), "two outcomes"),
+        Damage::DelaySkipped => (text("granted during the lock delay"), "delay skipped"),
+        Damage::GrantedTwice => (text("one request granted twice"), "granted twice"),
+        Damage::LateGrant => (text("granted after the deadline"), "late grant"),
+        Damage::QueueSkipped => (text("granted out of turn"), "out of turn"),
+        Damage::WaiterGone => (text("granted after the wait expired"), "wait expired"),
+        Damage::StaleRead => (text("stale read served"), "stale read"),
+        Damage::RetryRejected => (text("applied, but its retry rejected"), "retry rejected"),
+        Damage::ValueLost => (text("write accepted, value lost"), "value lost"),
+        Damage::OutOfSequence => (text("applied out of sequence"), "out of order"),
+        Damage::WrongResult => (text("told of a different transfer"), "wrong result"),
     }
 }
 

@@ -8,7 +8,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
 
-use crate::playback::transfer::coordinator;
+use crate::playback::transfer::{coordinator, stalled_coordinator};
 use crate::playback::{Snapshot, State};
 use crate::wording::literal;
 
@@ -58,6 +58,16 @@ pub enum Damage {
     UnmatchedLeg(i64),
     TotalChanged,
     TwoOutcomes,
+    DelaySkipped,
+    GrantedTwice,
+    LateGrant,
+    QueueSkipped,
+    WaiterGone,
+    StaleRead,
+    RetryRejected,
+    ValueLost,
+    OutOfSequence,
+    WrongResult,
 }
 
 impl Finding {
@@ -144,7 +154,7 @@ impl Findings {
                     let broken = Box::new((rule.clone(), breach.clone()));
                     vec![(object.clone(), Damage::BrokenRule(broken))]
                 }
-                Some(write) if *invariant != Invariant::NoReorderedWrite => {
+                Some(write) if !invariant.is_opt_in() => {
                     vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))]
                 }
                 _ => vec![damage(*invariant, event, snapshot)],
@@ -222,13 +232,23 @@ fn damage(invariant: Invariant, event: &TraceEvent, snapshot: &Snapshot) -> (Nod
         (Validity, _) => Damage::InvalidCommit,
         (NothingLeftPrepared, TraceKind::Prepared { delta, .. }) => Damage::StuckLeg(*delta),
         (NothingLeftPrepared, _) => Damage::LeftReservation,
-        (NobodyStuck, _) => Damage::NoRecovery,
+        (NobodyStuck, _) => return (stalled_coordinator(event).clone(), Damage::NoRecovery),
         (NoOverdraft, TraceKind::HoldCommitted { balance, .. }) => Damage::OverdrawnBy(-balance),
         (NoOverdraft | MoneyConserved | StatedRules, _) => match unmatched_leg(event, snapshot) {
             Some(unmatched) => return unmatched,
             None => Damage::TotalChanged,
         },
         (SameOutcomeTold, _) => Damage::TwoOutcomes,
+        (LockDelayKept, _) => Damage::DelaySkipped,
+        (OneGrantPerRequest, _) => Damage::GrantedTwice,
+        (NoLateGrant, _) => Damage::LateGrant,
+        (FirstComeFirstServed, _) => Damage::QueueSkipped,
+        (NoGrantToExpiredWaiter, _) => Damage::WaiterGone,
+        (NoOlderRead, _) => Damage::StaleRead,
+        (OutcomeLearnt, _) => Damage::RetryRejected,
+        (AllOrNothing, _) => Damage::ValueLost,
+        (WritesInSequence, _) => Damage::OutOfSequence,
+        (ResultMatchesRequest, _) => Damage::WrongResult,
     };
     (event.node.clone(), damage)
 }

@@ -42,7 +42,7 @@ pub enum TraceKind {
         summary: String,
         /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(rename = "asked", default, deserialize_with = "crate::json::default_if_null")]
-        params: RequestParams,
+        params: Box<RequestParams>,
     },
     /// The network dropped the request.
     RequestDropped {
@@ -719,7 +719,7 @@ impl TraceKind {
     }
 
     /// The parameters of a `RequestSent` event; `None` for any other event.
-    pub const fn request_params(&self) -> Option<&RequestParams> {
+    pub fn request_params(&self) -> Option<&RequestParams> {
         if let Self::RequestSent { params, .. } = self { Some(params) } else { None }
     }
 

@@ -6,7 +6,7 @@ use crate::ids::{FencingToken, Label};
 use crate::shard::Op;
 use crate::transaction::Legs;
 
-/// The request parameters that diagrams and explanations use.
+/// The request parameters that diagrams, explanations and invariant checkers use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RequestParams {
@@ -28,4 +28,16 @@ pub struct RequestParams {
     /// The transaction's legs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub legs: Option<Legs>,
+    /// The idempotency key: the `request_id`, `write_id` or `op_id`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<Label>,
+    /// The write's sequence number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seq: Option<u64>,
+    /// How long the client is willing to wait for the lease.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wait_ms: Option<u64>,
+    /// The deadline for the grant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_after_ms: Option<u64>,
 }

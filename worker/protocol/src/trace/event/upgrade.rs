@@ -22,7 +22,7 @@ pub(super) fn fill_in(mut kind: TraceKind, stored: &Json) -> TraceKind {
     match &mut kind {
         TraceKind::RequestSent { operation, summary, params, .. } => {
             if lacks("asked") {
-                *params = parse_request(summary);
+                **params = parse_request(summary);
             }
             // These fields are newer than `asked`.
             let word = |position| summary.split(' ').nth(position);

@@ -141,7 +141,17 @@ fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
         | Damage::Reordered
         | Damage::InvalidCommit
         | Damage::StuckLeg(_)
-        | Damage::LeftReservation => return None,
+        | Damage::LeftReservation
+        | Damage::DelaySkipped
+        | Damage::GrantedTwice
+        | Damage::LateGrant
+        | Damage::QueueSkipped
+        | Damage::WaiterGone
+        | Damage::StaleRead
+        | Damage::RetryRejected
+        | Damage::ValueLost
+        | Damage::OutOfSequence
+        | Damage::WrongResult => return None,
     })
 }
 

@@ -1,3 +1,4 @@
+mod counterexamples;
 mod every_rule;
 
 use script::parse;

@@ -71,7 +71,8 @@ fn sweep_leases_and_fences() {
     let fences = weakened().map(|fence| (LeaseRules::repaired(), fence));
     let bounds = LeaseBounds { ticks: 2, clock_jumps: 0, retries: 1, crashes: 0, losses: 0 };
     check_all(leases.chain(fences).flat_map(|(lease, fence)| {
-        [Write, Renew, Queue, TwoKeys].map(|workload| LeaseModel {
+        let bounds = LeaseBounds { clock_jumps: u8::from(!lease.monotonic_clock), ..bounds };
+        [Write, Renew, Twins, Queue, TwoKeys].map(|workload| LeaseModel {
             lease,
             fence,
             workload,

@@ -1,0 +1,121 @@
+//! The invariants that compare a resource's reads and writes with their grants and their requests.
+//!
+//! Grants are ordered by when they were made, because a token counter that restarts gives a stale
+//! holder a token that looks current.
+
+use super::Invariant;
+use super::grants::Grants;
+use super::transactions::Finding;
+use crate::ids::{Label, NodeId};
+use crate::trace::{MessageId, RequestParams, Storage, TraceEvent, TraceKind};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Accesses {
+    /// The position of the newest grant that has accessed each resource, per lease.
+    newest: Vec<(NodeId, Label, usize)>,
+    /// The applied writes that had an idempotency key or a sequence number.
+    applied: Vec<Applied>,
+    /// The writes that have passed the token check, but whose values are not stored yet.
+    admitted: Vec<(NodeId, Option<MessageId>)>,
+}
+
+#[derive(Clone, Debug)]
+struct Applied {
+    resource: NodeId,
+    id: Option<Label>,
+    grant: Option<usize>,
+    seq: Option<u64>,
+}
+
+impl Accesses {
+    /// `request` has the parameters of the request that `event` belongs to.
+    pub(super) fn observe(
+        &mut self,
+        event: &TraceEvent,
+        request: &RequestParams,
+        grants: &Grants,
+        findings: &mut Vec<Finding>,
+    ) {
+        use TraceKind::*;
+        let node = &event.node;
+        let mut report = |invariant, text: &str| findings.push((invariant, text.to_owned()));
+        let (grant, is_stale) = match &event.kind {
+            Claimed { lease, token, .. }
+            | WriteAdmitted { lease, token, .. }
+            | WriteApplied { lease, token, .. }
+            | ValueRead { lease: Some(lease), token: Some(token), .. } => {
+                let grant = grants.position(event, lease, *token);
+                (grant, grant.is_some_and(|grant| self.access(node, lease, grant)))
+            }
+            _ => (None, false),
+        };
+        let is_applied = || {
+            request.id.is_some()
+                && self.applied.iter().any(|it| it.resource == *node && it.id == request.id)
+        };
+        match &event.kind {
+            ValueRead { .. } if is_stale => report(
+                Invariant::NoOlderRead,
+                "A former holder's read was served after a newer holder had accessed the resource.",
+            ),
+            WriteRefused { .. } if is_applied() => report(
+                Invariant::OutcomeLearnt,
+                "A write was applied, but its retry was rejected as if it had not been.",
+            ),
+            WriteAdmitted { .. } => self.admitted.push((node.clone(), event.request.clone())),
+            WriteApplied { .. } => {
+                // A recovered write may have preceded the newer holder's claim.
+                if is_stale && !event.is_recovered_write() {
+                    report(
+                        Invariant::NoOlderEffect,
+                        "A former holder's write was applied after a newer holder had accessed the \
+                         resource.",
+                    );
+                }
+                if let (Some(seq), Some(_), false) = (request.seq, grant, is_applied()) {
+                    let mut earlier = self.applied.iter().filter(|it| it.resource == *node);
+                    let last = earlier.rfind(|it| it.grant == grant && it.seq.is_some());
+                    if seq != last.and_then(|it| it.seq).unwrap_or(0) + 1 {
+                        report(
+                            Invariant::WritesInSequence,
+                            "A write was applied out of the order of its grant's sequence numbers.",
+                        );
+                    }
+                }
+                if (request.id.is_some() || request.seq.is_some()) && !is_applied() {
+                    let (id, seq) = (request.id.clone(), request.seq);
+                    self.applied.push(Applied { resource: node.clone(), id, grant, seq });
+                }
+                self.admitted.retain(|(at, id)| (at, id) != (node, &event.request));
+            }
+            Crashed { storage, .. } => {
+                let n_admitted = self.admitted.len();
+                self.admitted.retain(|(at, _)| at != node);
+                if *storage == Some(Storage::Lost) {
+                    self.applied.retain(|it| it.resource != *node);
+                } else if self.admitted.len() < n_admitted {
+                    report(
+                        Invariant::AllOrNothing,
+                        "A write passed the token check, but the resource crashed before it stored \
+                         the value.",
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Records an access under `grant`. Returns whether a newer grant has come before it.
+    fn access(&mut self, resource: &NodeId, lease: &Label, grant: usize) -> bool {
+        match self.newest.iter_mut().find(|it| (&it.0, &it.1) == (resource, lease)) {
+            Some((.., newest)) => {
+                *newest = grant.max(*newest);
+                grant < *newest
+            }
+            None => {
+                self.newest.push((resource.clone(), lease.clone(), grant));
+                false
+            }
+        }
+    }
+}
