@@ -55,7 +55,7 @@ pub(crate) fn assemble(
     published: &Path,
     worker_digest: &str,
 ) -> Result<Built> {
-    let mut fingerprint = Fingerprint::new(concat!(file!(), " 1"))
+    let mut fingerprint = Fingerprint::new(concat!(file!(), " 2"))
         .inputs(project, SOURCES)?
         .folder(page)?
         .folder(published)?;
@@ -75,9 +75,11 @@ pub(crate) fn assemble(
     install::copy_below(&project.path("assets"), &next, |below| !below.starts_with("styles"))?;
     install::copy_below(&project.path("lessons/recipes"), &next, |_| true)?;
     install::copy_below(published, &next, |_| true)?;
-    install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
-        below.extension().is_some_and(|extension| extension == "rs")
-    })?;
+    install::copy_below(
+        &project.path("worker/protocol/src"),
+        &next.join("source"),
+        is_shown_source,
+    )?;
     if profile == Profile::Dev {
         fs::copy(project.path(SCRIPTS).join("reload.js"), next.join("reload.js"))?;
         fs::write(next.join("build-id.txt"), stamp.digest())?;
@@ -87,4 +89,14 @@ pub(crate) fn assemble(
     progress::run(project, "search index", &mut indexer)?;
     assets::write(project, profile, page, &next)?;
     Ok(Built { stamp, next: Some(next) })
+}
+
+/// Whether an event or a lesson can name this file of the protocol crate. A deployment has a limit on
+/// its number of files, so the tests and the modules around the state machines stay out.
+fn is_shown_source(below: &Path) -> bool {
+    const UNNAMED: [&str; 5] = ["api", "json", "sim", "trace", "trial"];
+    let module = below.with_extension("");
+    below.extension().is_some_and(|extension| extension == "rs")
+        && !module.to_string_lossy().ends_with("tests")
+        && !UNNAMED.iter().any(|name| module.starts_with(name))
 }
