@@ -7,6 +7,7 @@ use protocol::trace::Verb;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::{Damage, Finding, fenced_by, transaction_of};
 use crate::playback::{Code, Playback, is_storage_loss};
 
@@ -38,7 +39,10 @@ pub(crate) enum LinkKind {
     /// The network or the recipient's outage affected a request, a response or a message.
     Network(Mishap),
     /// A client sent another update after it got no response to the last one.
-    Resend,
+    Resend {
+        /// Whether the object recognized it by its idempotency key.
+        is_recognized: bool,
+    },
     Crash,
     /// An operator or a timeout decided for a participant.
     Guess,
@@ -87,6 +91,9 @@ impl Cause {
             Damage::Write(write) => {
                 let rivals = write.lost.iter().map(|update| update.index).chain(write.original);
                 search.updates(&Vec::from_iter(rivals.chain([at])));
+                if let Some((client, lost)) = write.write.writer.as_ref().zip(write.lost.last()) {
+                    search.pause(client.as_str(), lost.index);
+                }
             }
             Damage::RepeatedOperation | Damage::Reordered | Damage::OutOfOrder => {
                 let previous = log.previous(at, |kind| is_rival(kind, &log.at(at).kind));
@@ -116,7 +123,7 @@ impl Cause {
                 search.locks(&[index]);
             }
             kind if fenced_by(event).is_some() || Code::of(kind) == Code::Changed => {
-                search.request(index);
+                search.faults_of(index, &[Mishap::Delayed]);
                 search.locks(&[index]);
             }
             _ => {}
@@ -151,37 +158,69 @@ impl Search<'_> {
                 self.transaction(transaction);
                 continue;
             }
-            self.request(index);
-            let is_unanswered = |first: &usize| {
-                let (first, second) = (log.at(*first), log.at(index));
-                (&first.node, sender(first)) == (&second.node, sender(second))
-                    && first.request != second.request
-                    && self.links.iter().any(|link| {
-                        link.kind == LinkKind::Network(Mishap::ResponseLost)
-                            && log.at(link.index).request == first.request
-                    })
-            };
-            if updates.iter().filter(|first| **first < index).any(is_unanswered) {
-                self.add(index, LinkKind::Resend);
+            self.faults_of(index, &[Mishap::Delayed]);
+            let event = log.at(index);
+            let is_copy =
+                |other: &usize| *other != index && log.at(*other).request == event.request;
+            if updates.iter().any(is_copy) || is_stopped(&event.kind) {
+                self.faults_of(index, &[Mishap::Duplicated]);
+            }
+            if let Some(first) = updates.iter().rfind(|first| self.is_resent_by(**first, index)) {
+                self.lost_response(*first);
+                let sent = log.trip(index).map_or(index, |trip| trip.message.sent);
+                self.add(sent, LinkKind::Resend { is_recognized: is_stopped(&event.kind) });
             }
         }
         self.locks(updates);
     }
 
-    /// Adds the network's faults in the request behind the event at `index`.
-    fn request(&mut self, index: usize) {
-        let Some(trip) = self.log.trip(index) else { return };
-        for at in trip.message.sent..self.end {
-            let is_own = self.log.trip(at).is_some_and(|it| it.message.sent == trip.message.sent);
-            match mishap(&self.log.at(at).kind).filter(|_| is_own) {
-                // The request took effect, so only its response can have failed.
-                Some(Mishap::Failed) if at > index => {
-                    self.add(at, LinkKind::Network(Mishap::ResponseLost));
-                }
-                Some(mishap) => self.add(at, LinkKind::Network(mishap)),
-                None => {}
-            }
+    /// The faults in the request behind the event at `index`, with their indexes.
+    fn mishaps(&self, index: usize) -> Vec<(usize, Mishap)> {
+        let Some(sent) = self.log.trip(index).map(|trip| trip.message.sent) else {
+            return Vec::new();
+        };
+        let own = (sent..self.end)
+            .filter(|at| self.log.trip(*at).is_some_and(|it| it.message.sent == sent));
+        let found = own.filter_map(|at| match mishap(&self.log.at(at).kind)? {
+            // The request took effect, so only its response can have failed.
+            Mishap::Failed if at > index => Some((at, Mishap::ResponseLost)),
+            mishap => Some((at, mishap)),
+        });
+        found.collect()
+    }
+
+    /// Adds those of the request's faults that are of these `kinds`.
+    fn faults_of(&mut self, index: usize, kinds: &[Mishap]) {
+        for (at, mishap) in self.mishaps(index).into_iter().filter(|it| kinds.contains(&it.1)) {
+            self.add(at, LinkKind::Network(mishap));
         }
+    }
+
+    /// Adds the loss of the response to the update at `index`, and the crash that lost it.
+    fn lost_response(&mut self, index: usize) {
+        let log = self.log;
+        let lost = self.mishaps(index).into_iter().find(|it| it.1 == Mishap::ResponseLost);
+        let is_crash = |at: &usize| {
+            log.at(*at).node == log.at(index).node
+                && matches!(log.at(*at).kind, TraceKind::Crashed { .. })
+        };
+        if let Some(crash) = lost.and_then(|(at, _)| (index..at).find(is_crash)) {
+            self.add(crash, LinkKind::Crash);
+        }
+        self.faults_of(index, &[Mishap::ResponseLost]);
+    }
+
+    /// Whether `second` is the next update of a client that got no response to its `first`.
+    fn is_resent_by(&self, first: usize, second: usize) -> bool {
+        let (old, new) = (self.log.at(first), self.log.at(second));
+        let is_another = |other: &TraceEvent| {
+            (&other.node, sender(other)) == (&old.node, sender(old))
+                && other.request != old.request
+                && (other.kind.is_update() || is_stopped(&other.kind))
+        };
+        let mut later = self.log.slice(first..second + 1);
+        later.find(|it| is_another(it)).is_some_and(|next| next.request == new.request)
+            && self.mishaps(first).iter().any(|it| it.1 == Mishap::ResponseLost)
     }
 
     /// Adds the updates that never reached these objects, and the objects' losses of storage.
@@ -213,8 +252,11 @@ impl Search<'_> {
             let Some(client) = sender(log.at(index)) else { continue };
             let sent = log.trip(index).map_or(index, |trip| trip.message.sent);
             let mut seen = Vec::new();
+            let mut latest = None;
             for own in tenures(log, sent).rev().filter(|it| holder(it) == client) {
-                if seen.contains(&&own.node) {
+                // A lock that had ended before the client took its latest one belongs to earlier work.
+                let latest = *latest.get_or_insert(own.start);
+                if seen.contains(&&own.node) || own.end.is_some_and(|end| end < latest) {
                     continue;
                 }
                 seen.push(&own.node);
@@ -253,6 +295,16 @@ impl Search<'_> {
         }
     }
 
+    /// Adds the pause that `client` is in at the event `index`.
+    fn pause(&mut self, client: &str, index: usize) {
+        let is_own = |it: &&Interval| {
+            it.kind == IntervalKind::Paused && it.node.name() == client && it.is_open_at(index)
+        };
+        if let Some(pause) = self.log.intervals().before(index).iter().rfind(is_own) {
+            self.add(pause.start, LinkKind::Pause);
+        }
+    }
+
     /// Adds how `tenure` ended, unless its holder released it.
     fn handover(&mut self, tenure: &Interval, next: Option<&Interval>) {
         use TraceKind::*;
@@ -269,12 +321,7 @@ impl Search<'_> {
             _ => return,
         };
         if how == LockEnd::Expired {
-            let is_pause = |it: &&Interval| {
-                it.kind == IntervalKind::Paused && it.node.name() == client && it.is_open_at(end)
-            };
-            if let Some(pause) = log.intervals().before(end).iter().rfind(is_pause) {
-                self.add(pause.start, LinkKind::Pause);
-            }
+            self.pause(client, end);
             let is_jump = |at: &usize| {
                 log.at(*at).node == tenure.node
                     && matches!(log.at(*at).kind, ClockSet { offset_ms: 1.. })
@@ -310,6 +357,8 @@ impl Search<'_> {
                 // An inquiry fails only because of an earlier fault.
                 _ if message.is_none_or(|it| it.operation == Verb::Inquire) => {}
                 _ if self.log.is_withdrawal(index) => {}
+                // The message arrived, and its recipient crashed before it could respond.
+                TraceKind::MessageFailed { reason: Code::Crashed, to } if *to == coordinator => {}
                 kind => {
                     mishap(kind).into_iter().for_each(|it| self.add(index, LinkKind::Network(it)))
                 }

@@ -3,9 +3,9 @@
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::trace::Verb;
+use protocol::transaction::Decision;
 
 use super::{Cause, Link, LinkKind, LockEnd, Mishap, holder, sender, tenures};
-use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Names, Playback, is_storage_loss};
 use crate::wording::{capitalize, decision_name, message_name, round_span};
@@ -65,12 +65,17 @@ impl Link {
                 format!("{holder} acquired the {}", lock_noun(log, holder, self.index + 1))
             }
             LinkKind::Network(mishap) => network_clause(log, names, self.index, *mishap),
-            LinkKind::Resend if is_stopped(&event.kind) => format!("{} retried", client()),
-            LinkKind::Resend => format!("{} sent another", client()),
+            LinkKind::Resend { is_recognized: true } => format!("{} retried", client()),
+            LinkKind::Resend { .. } => format!("{} sent another", client()),
             LinkKind::Crash if is_storage_loss(&event.kind) => {
                 format!("{node} crashed and lost its storage")
             }
-            LinkKind::Crash => format!("{node} crashed"),
+            LinkKind::Crash => match logged_decision(log, self.index) {
+                Some(decision) => {
+                    format!("{node} crashed after logging {}", decision_name(decision))
+                }
+                None => format!("{node} crashed"),
+            },
             LinkKind::Guess => guess_clause(log, names, self.index),
         }
     }
@@ -113,15 +118,23 @@ fn guess_clause(log: &Playback, names: &Names, index: usize) -> String {
         }
         _ => return String::new(),
     };
-    let own = log.slice(0..index).filter(|other| transaction_of(other) == transaction_of(event));
-    let mut decisions = own.filter_map(|other| match &other.kind {
-        TraceKind::DecisionRecorded { decision, .. } => Some(decision),
-        _ => None,
-    });
-    match decisions.next_back().filter(|logged| *logged != guess) {
-        Some(logged) => format!("{clause} against the logged {}", decision_name(*logged)),
+    match logged_decision(log, index).filter(|logged| logged != guess) {
+        Some(logged) => format!("{clause} against the logged {}", decision_name(logged)),
         None => clause,
     }
+}
+
+/// The latest decision before `index` in that event's transaction.
+fn logged_decision(log: &Playback, index: usize) -> Option<Decision> {
+    let transaction = transaction_of(log.at(index))?;
+    log.slice(0..index).rev().find_map(|other| match other.kind {
+        TraceKind::DecisionRecorded { decision, .. }
+            if transaction_of(other) == Some(transaction) =>
+        {
+            Some(decision)
+        }
+        _ => None,
+    })
 }
 
 /// What the client's latest lock before `end` is called.

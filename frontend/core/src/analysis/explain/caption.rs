@@ -70,8 +70,11 @@ fn after(cause: Option<String>, result: String) -> String {
 
 /// Like [`of_events`], and adds the lesson's earlier damage if a newer label has taken its place.
 pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> Option<String> {
+    // The caption has the amount of any damage to a balance.
+    let is_counted = !log.imbalances(events.end).is_empty();
     let caption = of_events(log, &emphasis.names, events)?;
     Some(match &emphasis.unlabeled_damage[..] {
+        _ if is_counted => caption,
         [] => caption,
         labels => format!("{caption} Earlier damage: {}.", labels.join(", ")),
     })
@@ -198,7 +201,8 @@ fn with_earlier_damage(
         let write = headline.filter(|finding| finding.node == *resource).and_then(Finding::write);
         write.is_some_and(|write| write.books.is_some())
     };
-    let mut before = log.imbalances(verdict.events.start);
+    // An experiment's marker enters a lesson's own retries in the books.
+    let mut before = log.imbalances(verdict.events.start + 1);
     before.retain(|(resource, _)| !is_told(resource));
     if before.is_empty() {
         return caption;

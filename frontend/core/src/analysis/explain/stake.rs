@@ -85,10 +85,10 @@ impl Standing {
             }
             Status::Violated if self.rule.is_some() => return (Tone::Harm, format!("✕ {label}")),
             Status::NotChecked if self.rule.as_ref().is_some_and(|it| it.is_at_end) => {
-                (Tone::Plain, "", "checked at the end")
+                (Tone::Plain, "", "checked after the last step")
             }
             Status::NotChecked if self.rule.is_some() => {
-                (Tone::Plain, "", "no value has changed yet")
+                (Tone::Plain, "", "no step has tested it yet")
             }
             _ if self.is_suspect() => {
                 return (Tone::Warning, "possible duplicate: no idempotency key".to_owned());

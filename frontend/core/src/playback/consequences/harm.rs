@@ -131,6 +131,9 @@ pub(crate) fn lost_updates(write: &WriteEffect) -> Option<String> {
         (0, Some(amount), surplus) if surplus != 0 && surplus != -amount => net_damage(surplus),
         (0, Some(deposit @ 1..), _) => format!("{whose}'s {} is lost", dollars(deposit)),
         (0, Some(debit @ ..=-1), _) => format!("{whose}'s {} debit is lost", dollars(-debit)),
+        (0, ..) if write.is_late && first.writer == write.write.writer => {
+            format!("{whose}'s newer write is lost")
+        }
         (0, ..) => format!("{whose}'s write is lost"),
         (n, _, 0) => format!("{} writes are lost", n + 1),
         (.., surplus) => net_damage(surplus),

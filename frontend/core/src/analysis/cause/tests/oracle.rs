@@ -113,7 +113,7 @@ fn stake_of(text: &str) -> Option<(Tone, String)> {
 
 #[test]
 fn sweep_every_tick_amount_and_cause_is_true() {
-    for seed in sweep::cases(0..400) {
+    for seed in sweep::cases(0..1_300) {
         let (text, rounds) = generate(seed);
         let log = play(script::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}")), "");
         for (number, round) in rounds.iter().enumerate() {

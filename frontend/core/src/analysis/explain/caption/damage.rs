@@ -57,8 +57,11 @@ fn of_rule(
     rule: &StatedRule,
     breach: &Breach,
 ) -> String {
-    let value = |((object, key), value): (&Field, &Option<i64>)| {
-        let value = value.map(|value| match rule.is_money {
+    let value = |(field @ (object, key), value): (&Field, &Option<i64>)| {
+        // A value that an amount multiplies is a count.
+        let mut terms = rule.left.iter().chain(&rule.right);
+        let is_count = terms.any(|it| it.field.as_ref() == Some(field) && it.factor.abs() != 1);
+        let value = value.map(|value| match rule.is_money && !is_count {
             true => dollars(value),
             false => stored_value(key.as_str(), value),
         });

@@ -44,7 +44,7 @@ fn check(history: History<'_>, index: usize) -> Option<Answer> {
         (WriteRepeated { write_id: id, .. } | OperationRepeated { op_id: id, .. }, _) => {
             Answer::new(format!(
                 "{object} had stored idempotency key `{}` with the first write. It recognized the \
-                 retry, and returned the original result without applying it again.",
+                 duplicate, and returned the original result without applying it again.",
                 literal(id.as_str())
             ))
             .citing(original(id))

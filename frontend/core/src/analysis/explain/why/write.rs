@@ -24,6 +24,12 @@ pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
     }
     let own = value(effect.write.value);
     let cause = match effect.lost.last() {
+        Some(lost) if effect.is_late && lost.writer == effect.write.writer => {
+            format!(
+                "{client}'s write of {own} arrived after its newer write of {}.",
+                value(lost.value)
+            )
+        }
         Some(lost) => format!(
             "{client}'s write of {own} was based on a value from before {} wrote {}.",
             history.client(lost.index),

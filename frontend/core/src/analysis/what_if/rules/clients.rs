@@ -27,7 +27,7 @@ pub(super) const FIXES: [ClientFix; 3] = [
         apply: add_keys,
     },
     ClientFix {
-        label: "One idempotency key for equal updates",
+        label: "A shared idempotency key, if equal updates are one operation",
         rules: &["remember_op_ids"],
         recipe: Recipe::IdempotencyKeys,
         apply: share_keys,
@@ -88,7 +88,7 @@ fn add_keys(script: &mut Script) {
 }
 
 /// Gives equal operations one key, whichever client sends them. They may be meant as separate
-/// updates, so only a script's own rule can say if that is right.
+/// updates, so the label has a condition, and the script must have a rule.
 fn share_keys(script: &mut Script) {
     let (mut distinct, has_rules) = (Vec::new(), !script.rules.is_empty());
     for command in commands(script).filter(|_| has_rules) {
