@@ -69,6 +69,52 @@ test("a scenario of your own is replayed without its safeguard, and with it agai
     await caption(page, /with token 1 is rejected/);
   }));
 
+const RETRY = `clients App
+shard stripe
+step retry "App retries a charge"
+drop reply to App
+App apply stripe charged+=49
+App apply stripe charged+=49
+`;
+
+test("a script without a purpose offers a rule, which then judges its live run", () =>
+  browser.visit({}, async (page) => {
+    await runScript(page, RETRY);
+    await press(page, "Add a rule");
+    const editor = page.getByTestId("script");
+    assert.match(await editor.inputValue(), /\nrule ".*" stripe.charged = 98 at end\n$/);
+    await editor.fill(`${RETRY}rule "One charge" stripe.charged = $49 at end`);
+    await press(page, "Run all");
+    await outcome(page, "Rule broken: One charge");
+    await page.locator("[data-testid=badge][data-state=live]").waitFor();
+    await caption(page, /^The response to App's update .* was lost.* is \$98/);
+    await page.locator("#stage svg").getByText("rule broken: One charge").waitFor();
+    await assertAccessible(page, "a broken rule");
+
+    // A refund repairs the result, and a replay of the longer script agrees.
+    await enterCommand(page, "App apply stripe charged+=-49");
+    const kept = page.getByTestId("stake").getByText("✓ One charge");
+    await kept.waitFor();
+    await page.waitForURL(/step=2/);
+    await page.reload();
+    await kept.waitFor();
+  }));
+
+test("a failed assertion and a failed command name their lines", () =>
+  browser.visit({}, async (page) => {
+    await runScript(page, `${RETRY}expect stripe.charged=49`);
+    await page
+      .getByText(/Line 7: Field charged/)
+      .first()
+      .waitFor();
+    await page.getByTestId("script").fill(`${RETRY}\nresume App`);
+    await press(page, "Run all");
+    await page
+      .getByText(/Line 8: /)
+      .first()
+      .waitFor();
+  }));
+
 test("quotes and backticks stay as they were typed", () =>
   browser.visit({}, async (page) => {
     await runScript(page, 'title "The ""safe"" lock"\nclients A\nlease l\nstep s "S"\nA acquire l ttl=1h');

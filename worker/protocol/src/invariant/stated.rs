@@ -242,3 +242,27 @@ fn is_protected((object, own): &Field, event: &TraceEvent) -> bool {
             kind => matches!(kind, TraceKind::PrepareRefused { .. }),
         }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::invariant::{Invariant, check};
+    use crate::trace::TraceEvent;
+
+    /// These events as 0.3.0 stores them.
+    const STORED: &str = r#"[
+        {"seq":1,"at_ms":1,"node":"lab","lamport":0,"local_seq":1,"kind":"rule_stated","rule":{
+            "title":"Paid","left":[{"factor":1,"field":["shard/stripe","charged"]}],
+            "comparison":"at_least","right":[{"factor":49,"field":null}],
+            "is_at_end":true,"is_money":true}},
+        {"seq":2,"at_ms":1,"node":"lab","lamport":0,"local_seq":2,"kind":"run_ended"}
+    ]"#;
+
+    #[test]
+    fn a_stored_rule_judges_its_log() {
+        let log: Vec<TraceEvent> = serde_json::from_str(STORED).unwrap();
+        let found = check(&log).into_iter().map(|it| (it.invariant, it.seq));
+        assert_eq!(Vec::from_iter(found), [(Invariant::StatedRules, 2)]);
+        let stored: serde_json::Value = serde_json::from_str(STORED).unwrap();
+        assert_eq!(serde_json::to_value(&log).unwrap(), stored);
+    }
+}
