@@ -38,8 +38,7 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use crate::article::Article;
-use crate::catalog::Entry;
-use crate::catalog::path;
+use crate::catalog::{Entry, path};
 use crate::challenge::Challenge;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::manifest;

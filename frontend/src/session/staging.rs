@@ -80,7 +80,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
     let is_scenario = use_context::<Arc<Lesson>>().is_none();
     let purpose = Memo::new(move |_| {
         let variant = session.variant.get();
-        session.n_steps();
+        session.track_script();
         is_scenario.then(|| stake::purpose(&session.script(), &variant))
     });
     let snapshot = Memo::new(move |_| {

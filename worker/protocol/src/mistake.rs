@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::advice::fenced;
 use crate::ids::{FencingToken, Label, NodeId};
-use crate::trace::{Code, Verb, sender_of};
-use crate::trace::{MessageId, TraceEvent, TraceKind};
+use crate::trace::{Code, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 use crate::transaction::Decision;
 
 mod elections;

@@ -5,9 +5,9 @@ use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use crate::advice::{ResponderState, detail};
-use crate::apiserver::name_error;
 use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,
+    name_error,
 };
 use crate::fence::{Claim, FenceInput, FenceReply, FencedResource, Read, Write};
 use crate::ids::{FencingToken, Name, NodeId, ObjectKind, VoteWithinMs};

@@ -20,10 +20,9 @@ use crate::problem::Problem;
 use crate::rpc::lab::Registration;
 use crate::rpc::report::{LabStatus, ObjectReport, RawEvent};
 use crate::runtime::clock::now_ms;
-use crate::storage::migrate;
-use crate::storage::record_json;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
 use crate::storage::usage::{Usage, is_report_due};
+use crate::storage::{migrate, record_json};
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \

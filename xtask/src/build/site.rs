@@ -12,9 +12,8 @@ use anyhow::Result;
 use crate::build::assets;
 use crate::build::bundles::SCRIPTS;
 use crate::fingerprint::{Fingerprint, Stamp};
-use crate::install;
-use crate::progress;
 use crate::project::{Profile, Project};
+use crate::{install, progress};
 
 const SOURCES: &[&str] = &[
     "assets",

@@ -3,8 +3,7 @@
 //! A fault counts only if it touched a request, a lock or a transaction that the result depends on.
 
 use protocol::ids::{Name, NodeId, ObjectKind};
-use protocol::trace::Verb;
-use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use protocol::trace::{TraceEvent, TraceKind, Verb, sender_of};
 
 use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::rejection::is_stopped;

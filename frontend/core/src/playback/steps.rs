@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use lessons::lesson::{add_involved, is_command};
 use protocol::ids::NodeId;
-use protocol::trace::ExperimentKind;
-use protocol::trace::{TraceEvent, TraceKind, Verb};
+use protocol::trace::{ExperimentKind, TraceEvent, TraceKind, Verb};
 use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 use super::Playback;

@@ -24,8 +24,7 @@ use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use protocol::transaction::account::OpenAccount;
 use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
-use script::Script;
-use script::parse;
+use script::{Script, parse};
 use test_support::script_folders;
 
 use crate::engine::goal::attack::{self, Attack};

@@ -26,12 +26,12 @@ fn activity(kind: ObjectKind) -> (&'static str, Vec<ObjectKind>) {
         ObjectKind::Lease => "A acquire jobs ttl=1h",
         ObjectKind::Resource => {
             "A claim ledger lease=jobs token=1\nA write ledger k=1 lease=jobs token=1 id=w\n\
-             rule r ledger.k < 2"
+             rule r ledger.k >= 0"
         }
-        ObjectKind::Shard => "A apply stock apples=1 id=o\nrule r stock.apples < 2",
+        ObjectKind::Shard => "A apply stock apples=1 id=o\nrule r stock.apples >= 0",
         ObjectKind::Account | ObjectKind::Transaction => {
             let lines = "A open alice balance=1\nA open bob balance=1\n\
-                         A run rent alice-1 bob+1 lease=jobs token=1\nrule r bob.balance > 0";
+                         A run rent alice-1 bob+1 lease=jobs token=1\nrule r bob.balance >= 0";
             return (lines, vec![ObjectKind::Account, ObjectKind::Transaction]);
         }
         ObjectKind::Server => "A redlock ttl=1h",
@@ -61,7 +61,7 @@ fn an_invariant_holds_only_on_the_kinds_that_it_is_checked_on() {
 
 #[test]
 fn a_reordered_write_is_checked_only_by_name() {
-    let claim = "A claim ledger lease=jobs token=1\nrule r bob.balance > 0";
+    let claim = "A claim ledger lease=jobs token=1\nrule r bob.balance >= 0";
     for (first, second, expected) in [
         ("write ledger k=1 lease=jobs token=1", "write ledger k=2 lease=jobs token=1", "broken"),
         ("write ledger k=1 lease=jobs token=1", "write ledger k=1 lease=jobs token=1", "holds"),

@@ -6,8 +6,7 @@ use protocol::transaction::coordinator::Phase;
 use protocol::transaction::message::{Answer, Message, Vote};
 
 use super::caption::message_name;
-use super::moves::Kind;
-use super::moves::{APP, Move};
+use super::moves::{APP, Kind, Move};
 use super::system::Event;
 use super::{ACCOUNTS, CommitGame, Handler, NAMES, State, TRANSACTIONS};
 use crate::challenge::game::{Game as _, dollars};

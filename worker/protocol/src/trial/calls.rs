@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 
 use super::{ClientLifecycle, Task};
 use crate::ids::NodeId;
-use crate::trace::{Code, Marker, Verb, sender_of};
-use crate::trace::{MessageId, TraceEvent, TraceKind};
+use crate::trace::{Code, Marker, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 /// The result of a request, as its sender saw it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,7 @@
 //! Words a cause. Each clause states what the log shows, and none guesses what a client meant.
 
 use protocol::ids::ObjectKind;
-use protocol::trace::TraceKind;
-use protocol::trace::Verb;
+use protocol::trace::{TraceKind, Verb};
 use protocol::transaction::Decision;
 
 use super::{Cause, Link, LinkKind, LockEnd, Mishap, holder, sender, tenures};

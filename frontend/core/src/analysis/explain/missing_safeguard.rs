@@ -1,8 +1,6 @@
 //! Names the safeguard whose absence allowed a violation, from the object's rules at that event.
 
-use protocol::invariant::Invariant;
-use protocol::invariant::is_unkeyed;
-use protocol::invariant::token;
+use protocol::invariant::{Invariant, is_unkeyed, token};
 use protocol::trace::TraceKind;
 
 use crate::playback::verdict::{Damage, Finding};

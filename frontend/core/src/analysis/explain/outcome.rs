@@ -5,8 +5,7 @@
 use std::ops::Range;
 
 use protocol::ids::{Name, NodeId, ObjectKind};
-use protocol::trace::ExperimentKind;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{ExperimentKind, TraceEvent, TraceKind};
 
 use crate::playback::transfer::{Progress, open_transfer};
 use crate::playback::verdict::{Verdict, transaction_of};

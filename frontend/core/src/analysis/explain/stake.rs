@@ -6,8 +6,7 @@
 use std::cmp::Reverse;
 
 use protocol::ids::ObjectKind;
-use protocol::invariant::Coverage;
-use protocol::invariant::{Invariant, RuleHistory, StatedRule};
+use protocol::invariant::{Coverage, Invariant, RuleHistory, StatedRule};
 use protocol::transaction::account::{Account, HoldState};
 use script::{Command, Expectation, Script, rule_formula};
 

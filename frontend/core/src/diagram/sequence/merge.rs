@@ -3,8 +3,7 @@
 use std::mem::discriminant;
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::RequestParams;
-use protocol::trace::{TraceEvent, TraceKind, Verb};
+use protocol::trace::{RequestParams, TraceEvent, TraceKind, Verb};
 
 use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member, skips};
 use crate::playback::{Playback, Snapshot, Tone};

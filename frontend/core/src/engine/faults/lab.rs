@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use lessons::lesson::{Lesson, Map, Picture, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::ExperimentKind;
-use protocol::trace::{DeliveryMode, TraceKind};
+use protocol::trace::{DeliveryMode, ExperimentKind, TraceKind};
 use script::{ClientCommand, Colocation, Command, Script};
 
 use super::experiment::{SideEffect, is_declared};

@@ -1,8 +1,7 @@
 //! Faults of a lease's holder: a pause, a stale token and a lost response.
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::ExperimentKind;
-use protocol::trace::TraceKind;
+use protocol::trace::{ExperimentKind, TraceKind};
 
 use super::experiment::SideEffect;
 use super::ledger::{DEBIT, DEPOSIT, Ledger};

@@ -1,7 +1,6 @@
 //! A resource's labels and card in the diagram.
 
-use protocol::fence::Mark;
-use protocol::fence::{Guard, Store};
+use protocol::fence::{Guard, Mark, Store};
 use protocol::trace::TraceKind;
 
 use super::rejected_write::{self, fenced};

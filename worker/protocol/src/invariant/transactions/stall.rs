@@ -3,8 +3,7 @@
 
 use super::{Finding, Invariant, Transactions};
 use crate::ids::{NodeId, ObjectKind};
-use crate::trace::Verb;
-use crate::trace::{TraceEvent, TraceKind};
+use crate::trace::{TraceEvent, TraceKind, Verb};
 
 /// The messages between one coordinator and its participants.
 #[derive(Clone, Debug, Default)]

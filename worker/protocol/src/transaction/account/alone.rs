@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Account, Decision, Hold, HoldState, Message, Name, Output, Termination, TraceKind, Vote,
+    backoff_ms, decided,
 };
-use super::{backoff_ms, decided};
 use crate::ids::{NodeId, ObjectKind};
 use crate::trace::Verb;
 use crate::transaction::ballot::{self, Ballot};

@@ -2,8 +2,7 @@
 //!
 //! The amounts add up: the balance that should be, plus the damage that is named, is the stored one.
 
-use protocol::invariant::WriteEffect;
-use protocol::invariant::{Breach, Field, Invariant, StatedRule};
+use protocol::invariant::{Breach, Field, Invariant, StatedRule, WriteEffect};
 use protocol::trace::sender_of;
 
 use crate::analysis::explain::missing_safeguard;

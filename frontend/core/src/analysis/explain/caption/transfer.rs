@@ -1,8 +1,7 @@
 //! Words what came of an experiment's transfer, and what decided that.
 
 use protocol::ids::{Name, NodeId};
-use protocol::trace::ExperimentKind;
-use protocol::trace::TraceKind;
+use protocol::trace::{ExperimentKind, TraceKind};
 use protocol::transaction::Decision;
 
 use crate::analysis::explain::outcome::{Effect, Outcome};

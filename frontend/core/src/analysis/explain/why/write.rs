@@ -1,8 +1,6 @@
 //! Explains a lost update, a stale write or a duplicate, and why the resource accepted it.
 
-use protocol::invariant::WriteEffect;
-use protocol::invariant::is_unkeyed;
-use protocol::invariant::token;
+use protocol::invariant::{WriteEffect, is_unkeyed, token};
 
 use super::Answer;
 use super::history::History;

@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::sim::World;
-use protocol::trace::Code;
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, Verb};
+use protocol::trace::{Code, ObjectRecord, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 use script::runner::experiment::is_user_action;
 

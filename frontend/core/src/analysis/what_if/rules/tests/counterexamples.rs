@@ -10,8 +10,7 @@ use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::TwoPhaseRules;
 use script::sim_driver::block_on;
 
-use crate::analysis::what_if::simulate;
-use crate::analysis::what_if::{advice, outcome};
+use crate::analysis::what_if::{advice, outcome, simulate};
 use crate::kinds::rule_info;
 use crate::playback::Tone;
 use crate::wording::capitalize;
