@@ -105,7 +105,7 @@ impl<M: ObjectType> Host<M> {
         self.machine.archive_key(&M::received(&arrival.from, arrival.body.clone())?)
     }
 
-    /// Loads an archived entry; see [`Turn::kept`].
+    /// Loads an archived entry; see [`Turn::archived`].
     pub fn load_archived(&mut self, entry: &str) {
         self.machine.load_archived(entry);
     }
