@@ -179,7 +179,7 @@ test("a comment outlasts a run, a recorded fault and a reload", () =>
     const typed = `${await editor.inputValue()}  A read ledger balance # why\n`;
     await editor.fill(typed);
     await press(page, "Run all");
-    await caption(page, /reads/);
+    await page.locator("#stage svg").getByText("read: $120").waitFor();
     await run(page, "Lose a response");
     await page.waitForURL(/step=3/);
     assert.match(await editor.inputValue(), /# why\s+step \S+ "Lose a response"/);
