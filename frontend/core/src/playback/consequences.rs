@@ -67,7 +67,8 @@ impl Playback {
     pub(super) fn consequences(&self, verdict: &Verdict<'_>) -> Vec<Consequence> {
         let (history, events) = (&self.consequences.history, &verdict.events);
         let n_before = history.partition_point(|(index, _)| *index < events.end);
-        let Some((_, standing)) = history[..n_before].last() else { return Vec::new() };
+        let none = Standing::default();
+        let standing = history[..n_before].last().map_or(&none, |(_, standing)| standing);
         let mut findings: Vec<_> = standing
             .findings
             .iter()

@@ -100,9 +100,11 @@ impl Emphasis {
         }
     }
 
-    /// Keeps the damage that a lesson names for `step` in view during a later experiment.
-    pub(super) fn show_earlier_damage(&mut self, step: &StepFocus) {
-        for (node, label) in step.damage.iter() {
+    /// Keeps the damage that a lesson names for `step` in view during a later experiment, unless it
+    /// is one of the `imbalances`, whose amounts are shown instead.
+    pub(super) fn show_earlier_damage(&mut self, step: &StepFocus, imbalances: &[(NodeId, i64)]) {
+        let is_counted = |node: &NodeId| imbalances.iter().any(|(other, _)| other == node);
+        for (node, label) in step.damage.iter().filter(|(node, _)| !is_counted(node)) {
             match self.consequences.iter().any(|shown| shown.node == *node) {
                 true => self.unlabeled_damage.push(label.clone()),
                 false => self.consequences.push(Consequence::earlier(node.clone(), label)),

@@ -50,7 +50,8 @@ impl Playback {
             .filter(|step| self.step(&step.step).is_some_and(|span| span.start < snapshot.cursor));
         emphasis.has_scripted_damage = begun.clone().any(|step| !step.damage.is_empty());
         if let Some(last) = begun.next_back().filter(|_| experiment.is_some()) {
-            emphasis.show_earlier_damage(last);
+            let scripted_end = self.off_script_start().map_or(0, |marker| marker + 1);
+            emphasis.show_earlier_damage(last, &self.imbalances(scripted_end));
         }
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {

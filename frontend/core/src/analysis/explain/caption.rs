@@ -70,11 +70,8 @@ fn after(cause: Option<String>, result: String) -> String {
 
 /// Like [`of_events`], and adds the lesson's earlier damage if a newer label has taken its place.
 pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> Option<String> {
-    // The caption has the amount of any damage to a balance.
-    let is_counted = !log.imbalances(events.end).is_empty();
     let caption = of_events(log, &emphasis.names, events)?;
     Some(match &emphasis.unlabeled_damage[..] {
-        _ if is_counted => caption,
         [] => caption,
         labels => format!("{caption} Earlier damage: {}.", labels.join(", ")),
     })

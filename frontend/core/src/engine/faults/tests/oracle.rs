@@ -169,7 +169,15 @@ impl Turn<'_> {
     /// The damage that `step` names stays in view. Returns the caption without that damage.
     fn check_lesson_damage(&mut self, step: Option<&StepFocus>) -> String {
         let (text, caption) = (self.screen.text(), &self.screen.caption);
-        let labels = step.into_iter().flat_map(|it| &it.damage).map(|it| it.1.as_str());
+        // The books check the amount of a duplicate in a ledger.
+        let is_counted = |(node, label): &&(NodeId, String)| {
+            self.books.ledgers.contains_key(node) && label.ends_with("twice")
+        };
+        let labels = step
+            .into_iter()
+            .flat_map(|it| &it.damage)
+            .filter(|it| !is_counted(it))
+            .map(|it| it.1.as_str());
         let hidden: Vec<_> =
             labels.filter(|it| !text.contains(&format!("earlier: {it}"))).collect();
         let rest = caption.strip_suffix(&format!(" Earlier damage: {}.", hidden.join(", ")));
