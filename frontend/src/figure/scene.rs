@@ -149,7 +149,8 @@ fn commands(
     }
     if on_cards {
         session.track_script();
-        let of_jobs = job::controls(&session.script(), &session.playback.read(), newest);
+        let (script, variant) = (session.script(), session.variant.get());
+        let of_jobs = job::controls(&script, &variant, &session.playback.read(), newest);
         all.extend(of_jobs.into_iter().map(|it| it.map(Press::Job)));
         all.extend(session.declarations().nodes().map(|node| on_card(node, newest)));
     }

@@ -177,7 +177,8 @@ fn Sandbox(
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let stage = SessionStage::new(session, newest, true.into(), false.into());
     let listing = Memo::new(move |_| {
-        Vec::from_iter(job::listing(&script.read(), &session.playback.read(), &snapshot.read()))
+        let (variant, log) = (session.variant.get(), session.playback.read());
+        Vec::from_iter(job::listing(&script.read(), &variant, &log, &snapshot.read()))
     });
     let titles = Memo::new(move |_| {
         let (script, variant) = (script.read(), session.variant.get());

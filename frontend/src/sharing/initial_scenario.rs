@@ -65,6 +65,10 @@ impl InitialScenario {
                 let lesson = lesson::load(slug.to_owned()).await?;
                 let mut script = without_predictions(lesson.parse_script().map_err(invalid)?);
                 script.title = lesson.entry.title;
+                // Each variant has its own job, and the link is for editing one of them.
+                if script.jobs.iter().any(|job| job.only.0.contains(&variant)) {
+                    return Ok(Self::at_end(script.of_variant(&variant)));
+                }
                 let opening = Self::at_end(script);
                 let found = opening.script.find_step(&variant, step);
                 let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {

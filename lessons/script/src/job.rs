@@ -68,11 +68,11 @@ pub struct Interpreter<'a> {
 }
 
 impl Script {
-    /// The interpreter for `client`, if it has a job.
-    pub fn interpreter(&self, client: &str) -> Option<Interpreter<'_>> {
+    /// The interpreter for `client`, if it has a job in `variant`.
+    pub fn interpreter(&self, variant: &str, client: &str) -> Option<Interpreter<'_>> {
         let mut numbered = self.declarations.clients.iter().zip(1..);
         let (client, number) = numbered.find(|(name, _)| name.as_str() == client)?;
-        Some(Interpreter { job: self.job_of(client)?, client, number, key: client })
+        Some(Interpreter { job: self.job_of(variant, client)?, client, number, key: client })
     }
 }
 

@@ -110,6 +110,25 @@ impl Script {
         machines.map(|machine| machine.objects.as_slice())
     }
 
+    /// A script without variants, which runs as this one does in `variant`.
+    pub fn of_variant(mut self, variant: &str) -> Self {
+        let selects = |only: &mut VariantFilter| std::mem::take(only).includes(variant);
+        let selects_line = |line: &mut Line| {
+            line.replies.retain_mut(|reply| selects(&mut reply.only));
+            selects(&mut line.only)
+        };
+        self.variants.clear();
+        self.colocations.retain_mut(|colocation| selects(&mut colocation.only));
+        self.jobs.retain_mut(|job| selects(&mut job.only));
+        self.setup.retain_mut(selects_line);
+        self.steps.retain_mut(|step| {
+            step.predicts.retain_mut(|predict| selects(&mut predict.only));
+            step.lines.retain_mut(selects_line);
+            selects(&mut step.only)
+        });
+        self
+    }
+
     /// The default variant's ID, or an empty string if the script has no variants.
     pub fn default_variant(&self) -> &str {
         self.variants.first().map_or("", |variant| variant.id.as_str())

@@ -120,7 +120,7 @@ impl<D: Driver + 'static> Runner<D> {
             expiries_ms: BTreeMap::new(),
             scaler: TtlScaler::new(driver.normal_rtt_ms()),
             held: None,
-            watchdogs: Watchdog::of_jobs(&script),
+            watchdogs: Watchdog::of_jobs(&script, variant),
             delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
@@ -293,7 +293,7 @@ impl<D: Driver + 'static> Runner<D> {
         for rule in self.script.rules.clone() {
             self.queue_lab_event(TraceKind::RuleStated { rule });
         }
-        let mut setup = self.script.setup_with_job_rules();
+        let mut setup = self.script.setup_with_job_rules(&self.variant);
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
         // After another change to the object's rules, the preset undoes that change and must run.

@@ -299,9 +299,9 @@ impl Script {
 
     /// The durations in the jobs' values and conditions, shortest first. Unless a client is paused
     /// meanwhile, letting one pass counts as a fault of its own.
-    pub fn timeouts_ms(&self) -> Vec<u64> {
+    pub fn timeouts_ms(&self, variant: &str) -> Vec<u64> {
         let mut timeouts_ms = BTreeSet::new();
-        for line in self.jobs.iter().flat_map(|job| &job.lines) {
+        for line in self.jobs_of(variant).flat_map(|job| &job.lines) {
             let mut command = line.request().map(|request| request.command.clone());
             let sent = command.iter_mut().flat_map(ClientCommand::values_mut).map(|it| &*it);
             let compared = line.condition.iter().flat_map(|it| [&it.left, &it.right]);

@@ -52,7 +52,7 @@ pub fn list(lab: &Lab<'_>) -> FaultList {
 
 fn new_faults(lab: &Lab<'_>, n_max: usize) -> Vec<Experiment> {
     // The other faults run the course's clients, which would not be the user's.
-    if !lab.script.jobs.is_empty() {
+    if lab.has_jobs() {
         return job::faults(lab).into_iter().take(n_max).collect();
     }
     let mut by_kind =

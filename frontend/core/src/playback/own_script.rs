@@ -3,7 +3,7 @@
 use protocol::fence::Stored;
 use protocol::ids::{NodeId, ObjectKind};
 use script::runner::experiment::is_user_action;
-use script::{ClientCommand, Command, Job, Script};
+use script::{ClientCommand, Command, Script};
 
 use super::{Snapshot, State};
 
@@ -28,22 +28,24 @@ impl Snapshot {
             self.objects.extend(position.map(|position| others.remove(position)));
         }
         self.objects.append(&mut others);
-        if !script.jobs.is_empty() {
-            self.show_jobs(script);
+        if script.jobs_of(variant).next().is_some() {
+            self.show_jobs(script, variant);
         }
     }
 
     /// Shows the system in the terms of its jobs: each client's next request, each state even
     /// before it is written, and tokens only if a job has one.
-    fn show_jobs(&mut self, script: &Script) {
+    fn show_jobs(&mut self, script: &Script, variant: &str) {
         for client in &mut self.clients {
-            let Some(interpreter) = script.interpreter(client.node.name()) else { continue };
+            let Some(interpreter) = script.interpreter(variant, client.node.name()) else {
+                continue;
+            };
             client.job_status = Some(match interpreter.line(&client.job) {
-                Some(line) => format!("next: {}", line.request().map_or("sleep", |it| it.verb)),
+                Some(line) => format!("next: {}", line.verb()),
                 None => "job ended".to_owned(),
             });
         }
-        let commands = || script.jobs.iter().flat_map(Job::requests).map(|it| &it.command);
+        let commands = || script.job_requests(variant).map(|it| &it.command);
         self.emphasis.hides_tokens =
             !commands().any(|it| matches!(it, ClientCommand::Acquire { .. }));
         for command in commands() {

@@ -23,29 +23,40 @@ enum Press {
 #[derive(Clone, Copy)]
 struct Search {
     sandbox: SandboxState,
-    /// The script that the report is about, without its steps.
-    subject: RwSignal<Option<String>>,
+    /// The variant and the script that the report is about, without its steps.
+    subject: RwSignal<Option<(String, String)>>,
     report: RwSignal<Report>,
     /// Dropping it cancels the search.
     searcher: RwSignal<Option<Searcher>, LocalStorage>,
 }
 
 /// What a search depends on.
-fn subject_of(text: &str) -> Option<String> {
-    Some(Script { steps: Vec::new(), ..parse(text).ok()? }.to_string())
+fn subject_of(text: &str, variant: &str) -> Option<(String, String)> {
+    let script = Script { steps: Vec::new(), ..parse(text).ok()? };
+    Some((searched_variant(&script, variant), script.to_string()))
+}
+
+/// The editor's script may lack the variant that ran last.
+fn searched_variant(script: &Script, open: &str) -> String {
+    let is_known = script.variants.iter().any(|it| it.id == open);
+    if is_known { open } else { script.default_variant() }.to_owned()
 }
 
 /// Whether the text has a job, even if it doesn't parse yet.
 pub(super) fn has_job(text: &str) -> bool {
-    text.lines()
-        .any(|line| line.split_whitespace().next().is_some_and(|it| it.eq_ignore_ascii_case("job")))
+    text.lines().any(|line| {
+        let mut words = line.split_whitespace().skip_while(|word| word.starts_with('['));
+        words.next().is_some_and(|word| word.eq_ignore_ascii_case("job"))
+    })
 }
 
 /// The button that searches, and the search's result.
 pub(super) fn card(sandbox: SandboxState) -> AnyView {
     let (subject, report) = (RwSignal::new(None), RwSignal::default());
     let search = Search { sandbox, subject, report, searcher: RwSignal::new_local(None) };
-    let current = Memo::new(move |_| subject_of(&sandbox.document.text.read()));
+    let current = Memo::new(move |_| {
+        subject_of(&sandbox.document.text.read(), &sandbox.session.variant.read())
+    });
     // A result is about the job that was searched, so an edit withdraws it.
     Effect::new(move |_| {
         if subject.read().is_some() && *subject.read() != *current.read() {
@@ -87,19 +98,20 @@ impl Search {
             Err(error) => return self.sandbox.problem.set(Some(error)),
         };
         self.sandbox.problem.set(None);
-        self.subject.set(subject_of(&text));
-        let variant = self.sandbox.session.variant.get_untracked();
-        let is_known = script.variants.iter().any(|it| it.id == variant);
-        let variant = if is_known { variant } else { script.default_variant().to_owned() };
-        let request = serde_json::to_string(&Request { script: text, variant }).unwrap_or_default();
+        let variant = searched_variant(&script, &self.sandbox.session.variant.get_untracked());
+        self.subject.set(subject_of(&text, &variant));
+        let request = Request { script: text, variant: variant.clone() };
+        let request = serde_json::to_string(&request).unwrap_or_default();
         let started = Searcher::start(move |message| {
             let result = message.and_then(|text| {
                 protocol::json::from_str::<Result<Progress, String>>(&text)
                     .map_err(|it| it.to_string())?
             });
             // The Web Worker's callback can't drop itself while it runs.
-            let script = script.clone();
-            wasm_bindgen_futures::spawn_local(async move { self.receive(&script, result) });
+            let (script, variant) = (script.clone(), variant.clone());
+            wasm_bindgen_futures::spawn_local(
+                async move { self.receive(&script, &variant, result) },
+            );
         });
         match started {
             Ok(searcher) => {
@@ -111,7 +123,7 @@ impl Search {
         }
     }
 
-    fn receive(self, script: &Script, result: Result<Progress, String>) {
+    fn receive(self, script: &Script, variant: &str, result: Result<Progress, String>) {
         if self.searcher.try_with_untracked(Option::is_none).unwrap_or(true) {
             return;
         }
@@ -119,7 +131,7 @@ impl Search {
             Ok(progress) => progress,
             Err(problem) => return self.fail(&problem),
         };
-        let report = of_search(script, &progress);
+        let report = of_search(script, variant, &progress);
         if progress.status == Status::Searching {
             return self.report.set(report);
         }

@@ -150,3 +150,34 @@ fn a_resource_checks_tokens_only_if_a_job_claims_it_and_only_after_the_setup() {
         run(&job, &format!("{steps}; expect db.n={balance}"));
     }
 }
+
+const TWO_DESIGNS: &str = "variant plain \"Plain\"\nvariant keyed \"Keyed\"\nclients A\nprovider stripe\n\
+    [plain] job bill\ncharge stripe amount=49\n[keyed] job bill\ncharge stripe amount=49 id=k\n";
+
+#[test]
+fn each_variant_can_have_its_own_job() {
+    let script = parse(&format!("{TWO_DESIGNS}[keyed] step one \"One\"\nA next")).unwrap();
+    let line = |script: &crate::Script, variant| {
+        script.interpreter(variant, "A").unwrap().job.lines[0].text.clone()
+    };
+    let reread = parse(&script.to_string()).unwrap();
+    assert_eq!(line(&reread, "plain"), "charge stripe amount=49");
+    assert_eq!(line(&reread, "keyed"), "charge stripe amount=49 id=k");
+    let alone = parse(&script.of_variant("keyed").to_string()).unwrap();
+    assert_eq!((alone.variants.len(), alone.jobs.len(), alone.steps.len()), (0, 1, 1));
+    assert_eq!(line(&alone, ""), line(&reread, "keyed"));
+}
+
+#[test]
+fn a_variant_has_no_two_jobs_of_one_name_and_runs_no_job_that_it_lacks() {
+    for (text, problem) in [
+        (format!("{TWO_DESIGNS}job bill\ncount stripe"), "job bill already exists"),
+        (
+            format!("variant bare \"Bare\"\n{TWO_DESIGNS}step one \"One\"\nA next"),
+            "A has no job in bare",
+        ),
+    ] {
+        let found = parse(&text).unwrap_err().problem;
+        assert!(found.contains(problem), "{found}");
+    }
+}

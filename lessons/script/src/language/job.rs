@@ -8,7 +8,7 @@ use protocol::object::Request;
 use protocol::rules::{RuleValue, RulesUpdate};
 use strum::{Display, EnumString, VariantArray};
 
-use super::{ClientCommand, Command, Line, ObjectCommand, Script, Value};
+use super::{ClientCommand, Command, Line, ObjectCommand, Script, Value, VariantFilter};
 
 /// The most lines in one job.
 pub const JOB_LINES_MAX: usize = 20;
@@ -18,6 +18,8 @@ pub const JOB_LINES_MAX: usize = 20;
 pub struct Job {
     /// The line number of its heading, starting at 1.
     pub number: usize,
+    /// The variants that have it.
+    pub only: VariantFilter,
     /// The job's name.
     pub name: Label,
     /// The clients after `for`. If there are none, every client without another job runs it.
@@ -132,6 +134,16 @@ impl JobFault {
 }
 
 impl JobLine {
+    /// Its first word, apart from `finally` and a variable's name.
+    pub fn verb(&self) -> &'static str {
+        match &self.action {
+            JobAction::Request(request) => request.verb,
+            JobAction::Sleep(_) => "sleep",
+            JobAction::Stop => "stop",
+            JobAction::Retry => "retry",
+        }
+    }
+
     /// The request, if the line sends one.
     pub fn request(&self) -> Option<&JobRequest> {
         if let JobAction::Request(request) = &self.action { Some(request) } else { None }
@@ -179,16 +191,27 @@ impl Job {
 }
 
 impl Script {
-    /// The job that `client` runs.
-    pub fn job_of(&self, client: &Label) -> Option<&Job> {
-        let own = self.jobs.iter().find(|job| job.clients.contains(client));
-        own.or_else(|| self.jobs.iter().find(|job| job.clients.is_empty()))
+    /// The jobs of `variant`.
+    pub fn jobs_of(&self, variant: &str) -> impl Iterator<Item = &Job> {
+        self.jobs.iter().filter(move |job| job.only.includes(variant))
+    }
+
+    /// Every request in the jobs of `variant`.
+    pub fn job_requests(&self, variant: &str) -> impl Iterator<Item = &JobRequest> {
+        self.jobs_of(variant).flat_map(Job::requests)
+    }
+
+    /// The job that `client` runs in `variant`.
+    pub fn job_of(&self, variant: &str, client: &Label) -> Option<&Job> {
+        let jobs = || self.jobs.iter().filter(|job| job.only.includes(variant));
+        let own = jobs().find(|job| job.clients.contains(client));
+        own.or_else(|| jobs().find(|job| job.clients.is_empty()))
     }
 
     /// The setup, with the rules that a job's stores have unless the script sets others. A resource
     /// checks fencing tokens only if a job claims it, and only once it has its opening values. A shard
     /// has no map.
-    pub(crate) fn setup_with_job_rules(&self) -> Vec<Line> {
+    pub(crate) fn setup_with_job_rules(&self, variant: &str) -> Vec<Line> {
         let rules = |node: &NodeId, set: &[(&str, RuleValue)]| {
             let set = set.iter().map(|(rule, value)| ((*rule).to_owned(), value.clone())).collect();
             let command = ObjectCommand::Rules(RulesUpdate { preset: None, set });
@@ -201,13 +224,12 @@ impl Script {
             ]
         };
         let (mut before, mut after) = (Vec::new(), Vec::new());
-        for node in self.declarations.objects.iter().filter(|_| !self.jobs.is_empty()) {
-            let mut commands = self.jobs.iter().flat_map(Job::requests).map(|it| &it.command);
+        let has_job = self.jobs_of(variant).next().is_some();
+        for node in self.declarations.objects.iter().filter(|_| has_job) {
+            let mut commands = self.job_requests(variant).map(|it| &it.command);
             let is_claimed = commands
                 .any(|it| matches!(it, ClientCommand::Claim { object, .. } if object == node));
-            let has_own_rules = self.setup.iter().any(
-                |line| matches!(&line.command, Command::Object(own, ObjectCommand::Rules(_)) if own == node),
-            );
+            let has_own_rules = self.initial_objects(variant).any(|own| own == node);
             match node.object_kind() {
                 Some(ObjectKind::Resource) if !(is_claimed && has_own_rules) => {
                     before.push(rules(node, &fence("none", false)));
@@ -225,7 +247,8 @@ impl Script {
 
 impl Display for Job {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "job {}{}", self.name, if self.clients.is_empty() { "" } else { " for" })?;
+        let keyword = if self.clients.is_empty() { "" } else { " for" };
+        write!(f, "{}job {}{keyword}", self.only, self.name)?;
         self.clients.iter().try_for_each(|client| write!(f, " {client}"))?;
         f.write_str(if self.gives_up { "\n  on failure stop\n" } else { "\n" })?;
         self.lines.iter().try_for_each(|line| writeln!(f, "  {}", line.text))

@@ -120,10 +120,11 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
         }
         Some(word @ ("job" | "faults")) if !is_request(&script.declarations, tokens) => {
             return match word {
-                _ if !script.steps.is_empty() || !only.0.is_empty() => {
-                    Err(tokens.error("declare it above the first step, for all variants"))
+                _ if !script.steps.is_empty() => {
+                    Err(tokens.error("declare it above the first step"))
                 }
-                "job" => jobs::parse_heading(script, tokens),
+                "job" => jobs::parse_heading(script, only, tokens),
+                _ if !only.0.is_empty() => Err(tokens.error("declare it for all variants")),
                 _ => jobs::parse_faults(script, tokens),
             };
         }
@@ -137,10 +138,8 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     }
     let command = parse_command_tokens(&script.declarations, tokens)?;
     tokens.finish()?;
-    if let Command::Job(client, _) = &command
-        && script.job_of(client).is_none()
-    {
-        return Err(tokens.error(format!("{client} has no job: declare one above the first step")));
+    if let Command::Job(client, _) = &command {
+        jobs::check_client(script, &only, client).map_err(|problem| tokens.error(problem))?;
     }
     let line = Line { number: tokens.number, only, command, replies: Vec::new() };
     match script.steps.last_mut() {

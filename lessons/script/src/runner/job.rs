@@ -21,7 +21,7 @@ impl<D: Driver + 'static> Runner<D> {
         let first = self.client_mut(client)?.job().clone();
         let mut last = None;
         loop {
-            let interpreter = self.script.interpreter(client.as_str());
+            let interpreter = self.script.interpreter(&self.variant, client.as_str());
             let (Some(interpreter), Some(own)) = (interpreter, self.clients.get_mut(client)) else {
                 return Ok(last);
             };
@@ -57,7 +57,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     pub(super) fn check_job(&mut self, client: &Label) -> Result<(), String> {
-        if self.script.job_of(client).is_none() {
+        if self.script.job_of(&self.variant, client).is_none() {
             return Err(format!("{client} has no job: declare one above the first step"));
         }
         match self.is_paused(client)? {
@@ -68,7 +68,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     fn end_line(&mut self, client: &Label, outcome: Option<&Outcome>) -> bool {
         let times_ms = (self.driver.now_ms(), self.job_ms());
-        let interpreter = self.script.interpreter(client.as_str());
+        let interpreter = self.script.interpreter(&self.variant, client.as_str());
         let own = interpreter.zip(self.clients.get_mut(client));
         own.is_some_and(|(interpreter, own)| own.end_line(interpreter, outcome, times_ms))
     }
@@ -81,7 +81,7 @@ impl<D: Driver + 'static> Runner<D> {
     /// Whether a client has begun its job, and has yet to end it.
     pub(super) fn has_open_job(&self) -> bool {
         self.clients.values().any(|client| {
-            let interpreter = self.script.interpreter(client.name().as_str());
+            let interpreter = self.script.interpreter(&self.variant, client.name().as_str());
             interpreter.is_some_and(|it| it.is_working(client.job()) || client.job().n_retries > 0)
         })
     }

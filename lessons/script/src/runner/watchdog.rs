@@ -22,9 +22,9 @@ pub(super) struct Watchdog {
 }
 
 impl Watchdog {
-    pub(super) fn of_jobs(script: &Script) -> Vec<Self> {
+    pub(super) fn of_jobs(script: &Script, variant: &str) -> Vec<Self> {
         let of_client = |client: &Label| {
-            let leases = script.job_of(client).into_iter().flat_map(Job::watched_leases);
+            let leases = script.job_of(variant, client).into_iter().flat_map(Job::watched_leases);
             Vec::from_iter(leases.map(|(lease, _)| Self {
                 client: client.clone(),
                 lease: lease.clone(),

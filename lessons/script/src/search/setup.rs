@@ -13,19 +13,20 @@ use super::system::{START_MS, State, System};
 use super::{CLIENTS_MAX, OBJECTS_MAX};
 use crate::runner::Runner;
 use crate::sim_driver::{SimDriver, block_on};
-use crate::{ClientCommand, Command, Job, ObjectCommand, Script};
+use crate::{ClientCommand, Command, ObjectCommand, Script};
 
 /// The system, and its state after the setup.
 pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<(System<'a>, State), String> {
     let names = script.declarations.clients.iter();
-    let interpreters = Vec::from_iter(names.filter_map(|it| script.interpreter(it.as_str())));
+    let interpreters =
+        Vec::from_iter(names.filter_map(|it| script.interpreter(variant, it.as_str())));
     check(script, interpreters.len())?;
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
     block_on(runner.ensure_set_up())
         .map_err(|error| format!("line {}: {}", error.line, error.problem))?;
     let world = driver.world();
-    check_rules(script, &world)?;
+    check_rules(script, variant, &world)?;
 
     let mut state = State::default();
     let mut objects = Objects::new(&script.declarations.objects);
@@ -39,7 +40,7 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<(System<'a
             state.clients[position] = clients.add(position, client.clone());
         }
     }
-    Ok((System::new(script, clients, objects, state), state))
+    Ok((System::new(script, variant, clients, objects, state), state))
 }
 
 fn check(script: &Script, n_clients: usize) -> Result<(), String> {
@@ -53,7 +54,7 @@ fn check(script: &Script, n_clients: usize) -> Result<(), String> {
         Command::Object(_, action) => matches!(action, ObjectCommand::Rules(_)),
         _ => matches!(command, Command::Note(_)),
     };
-    Err(if script.jobs.is_empty() {
+    Err(if n_clients == 0 {
         "the script has no job: add one, starting with a line such as `job bill`".to_owned()
     } else if script.rules.is_empty() {
         "the script has no rule, so no run could fail: add one, such as `rule \"One charge\" \
@@ -75,10 +76,10 @@ fn check(script: &Script, n_clients: usize) -> Result<(), String> {
 }
 
 /// A rule about a misspelled key would hold in every run.
-fn check_rules(script: &Script, world: &World) -> Result<(), String> {
+fn check_rules(script: &Script, variant: &str, world: &World) -> Result<(), String> {
     let is_known = |(object, key): &Field| {
         let is_provider = object.object_kind() == Some(ObjectKind::Provider);
-        let mut commands = script.jobs.iter().flat_map(Job::requests).map(|it| &it.command);
+        let mut commands = script.job_requests(variant).map(|it| &it.command);
         let stored = world.record(object).map(|record| record_field(&record, key.as_str()));
         !is_provider && matches!(stored, Some(FieldValue::Number(_)))
             || commands.any(|command| sets(command, object, key.as_str()))

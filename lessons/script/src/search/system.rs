@@ -74,11 +74,12 @@ fn each(n: usize, make: impl Fn(u8) -> Move) -> impl Iterator<Item = Move> {
 impl<'a> System<'a> {
     pub(super) fn new(
         script: &'a Script,
+        variant: &str,
         clients: Clients<'a>,
         objects: Objects<'a>,
         first: State,
     ) -> Self {
-        Self { script, clients, objects, first, timeouts_ms: script.timeouts_ms() }
+        Self { script, clients, objects, first, timeouts_ms: script.timeouts_ms(variant) }
     }
 
     /// The states of clients and of objects that are stored.

@@ -4,7 +4,7 @@ use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::provider::Provider;
 use protocol::trace::JobState;
 use script::job::Interpreter;
-use script::{Job, JobLine, JobRequest, duration_text};
+use script::{JobLine, JobRequest, duration_text};
 
 use super::{Experiment, Lab};
 use crate::engine::job::{is_paused, places};
@@ -21,14 +21,14 @@ fn entry(lab: &Lab<'_>, title: String, description: String, commands: Vec<String
 
 /// The clients that can run, each with the index of its next line.
 fn running<'a>(lab: &Lab<'a>) -> Vec<(Interpreter<'a>, JobState)> {
-    let all = places(lab.script, lab.log, lab.log.len()).into_iter();
+    let all = places(lab.script, lab.variant, lab.log, lab.log.len()).into_iter();
     all.filter(|(it, state)| it.line(state).is_some() && !is_paused(&lab.state, it.client))
         .collect()
 }
 
 /// A wait that outlasts every lock of the jobs.
 fn long_wait_ms(lab: &Lab<'_>) -> u64 {
-    let locks = lab.script.jobs.iter().flat_map(Job::requests).filter_map(JobRequest::acquires);
+    let locks = lab.script.job_requests(lab.variant).filter_map(JobRequest::acquires);
     locks.map(|(_, ttl_ms)| ttl_ms).max().unwrap_or(0) + MARGIN_MS
 }
 
@@ -100,7 +100,7 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
 
 /// Runs a client up to the line with index `before`, and pauses it for longer than any lock lasts.
 pub fn pause_before(lab: &Lab<'_>, client: &Label, before: usize) -> Option<Experiment> {
-    lab.script.job_of(client)?;
+    lab.script.job_of(lab.variant, client)?;
     let number = before + 1;
     let commands = vec![
         format!("{client} continue to {number}"),

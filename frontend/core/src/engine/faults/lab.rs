@@ -32,6 +32,11 @@ pub struct Lab<'a> {
 }
 
 impl<'a> Lab<'a> {
+    /// Whether the clients run the script's own jobs.
+    pub(super) fn has_jobs(&self) -> bool {
+        self.script.jobs_of(self.variant).next().is_some()
+    }
+
     /// `step` is the ID of the open step.
     pub fn new(
         log: &'a Playback,

@@ -37,9 +37,7 @@ pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
     let (mut experiment, name) = (lab.begin(), client.node.name());
     experiment.resume(&client.node);
     let mut work = "";
-    if let Some((ledger, line)) =
-        interrupted_call(lab, client).filter(|_| lab.script.jobs.is_empty())
-    {
+    if let Some((ledger, line)) = interrupted_call(lab, client).filter(|_| !lab.has_jobs()) {
         ledger.finish(&mut experiment, &client.node, line);
         work = " its update";
     }

@@ -11,7 +11,7 @@ use crate::wording::{count, list, literal};
 /// What the search never tries.
 const UNTRIED: [&str; 3] = ["delayed or duplicated requests", "clock jumps", "failures of a store"];
 
-pub fn of_search(script: &Script, progress: &Progress) -> Report {
+pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report {
     let Progress { status, n_states, n_faults, subject, .. } = progress;
     let (n_states, n_faults) = (count(*n_states, "state"), usize::from(*n_faults));
     let faults = if n_faults == 0 { "no fault".to_owned() } else { count(n_faults, "fault") };
@@ -33,12 +33,12 @@ pub fn of_search(script: &Script, progress: &Progress) -> Report {
                 "The script's steps are now a run with {faults}, after which {} keeps waiting or \
                  starting over, even if nothing else fails. {}",
                 literal(subject),
-                bounds(script)
+                bounds(script, variant)
             ),
         ),
         Status::Holds => {
             let rules = if script.rules.len() == 1 { "The rule holds" } else { "The rules hold" };
-            let text = format!("{} That took {n_states}.", bounds(script));
+            let text = format!("{} That took {n_states}.", bounds(script, variant));
             Report::new(Tone::Protection, format!("{rules}, within these bounds."), text)
         }
         Status::Incomplete => {
@@ -56,8 +56,9 @@ pub fn of_search(script: &Script, progress: &Progress) -> Report {
     }
 }
 
-fn bounds(script: &Script) -> String {
-    let clients = script.declarations.clients.iter().filter(|it| script.job_of(it).is_some());
+fn bounds(script: &Script, variant: &str) -> String {
+    let clients =
+        script.declarations.clients.iter().filter(|it| script.job_of(variant, it).is_some());
     let name = |fault: &&JobFault| match fault {
         JobFault::Pause => "pauses",
         JobFault::LostMessage => "lost messages",
@@ -67,7 +68,7 @@ fn bounds(script: &Script) -> String {
     };
     let (tried, others): (Vec<_>, Vec<_>) =
         JobFault::VARIANTS.iter().partition(|it| script.searched_faults().contains(it));
-    let timeouts = (!script.timeouts_ms().is_empty()).then_some("timeouts");
+    let timeouts = (!script.timeouts_ms(variant).is_empty()).then_some("timeouts");
     let tried = Vec::from_iter(tried.iter().map(name).chain(timeouts).map(str::to_owned));
     let untried = Vec::from_iter(others.iter().map(name).chain(UNTRIED).map(str::to_owned));
     format!(

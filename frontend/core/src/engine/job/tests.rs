@@ -55,10 +55,10 @@ fn a_pause_in_a_gap_outlasts_the_lock_and_marks_its_line() {
     run(&mut lab, pause);
     let (log, script) = (lab.playback(), lab.script().clone());
     let latest = log.snapshot_at(log.len());
-    let lines = listing(&script, &log, &latest).unwrap().lines;
+    let lines = listing(&script, "", &log, &latest).unwrap().lines;
     let marked = Vec::from_iter(lines.iter().map(|it| (it.markers.len(), it.gap_note.is_some())));
     assert_eq!(marked[..4], [(1, false), (0, false), (0, false), (1, true)]);
-    let enabled = controls(&script, &log, &latest).into_iter().filter(|it| it.is_enabled);
+    let enabled = controls(&script, "", &log, &latest).into_iter().filter(|it| it.is_enabled);
     let cards = enabled.filter(|it| matches!(it.place, Place::Card(_))).map(|it| it.name());
     assert_eq!(Vec::from_iter(cards), ["Step worker-2: lock"]);
 
@@ -94,7 +94,7 @@ fn a_report_says_holds_only_with_its_bounds() {
         with_steps(&text, "").replace("amount=49", "amount=49 id=k") + "faults pause crash\n";
     let script = parse(&fixed).unwrap();
     let mut progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
-    let report = report::of_search(&script, &progress);
+    let report = report::of_search(&script, "", &progress);
     assert_eq!(
         (report.tone, report.headline.as_str()),
         (Tone::Protection, "The rule holds, within these bounds.")
@@ -106,7 +106,7 @@ fn a_report_says_holds_only_with_its_bounds() {
     );
     for status in [Status::Searching, Status::Broken, Status::Stuck, Status::Incomplete] {
         progress.status = status;
-        let report = report::of_search(&script, &progress);
+        let report = report::of_search(&script, "", &progress);
         assert!(report.tone != Tone::Protection && !report.headline.contains("hold"));
     }
 }

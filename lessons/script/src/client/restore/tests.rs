@@ -12,12 +12,13 @@ use crate::{parse, parse_command};
 
 const START_MS: u64 = 1_700_000_000_000;
 
-/// Compares every field except the message counter, which restarts, and a pending fault, which is
-/// not logged.
+/// Compares every field except the message counter, which restarts, a pending fault, which is not
+/// logged, and the values' names, which the runner takes from the script.
 fn assert_restored(runner: &Runner<SimDriver>, log: &[TraceEvent], context: &str) {
     for client in runner.clients() {
-        let expected = Client { n_messages: 0, next_fault: None, ..client.clone() };
         let restored = Client::restore(client.name.clone(), START_MS, log);
+        let value_names = restored.value_names.clone();
+        let expected = Client { n_messages: 0, next_fault: None, value_names, ..client.clone() };
         assert_eq!(format!("{restored:?}"), format!("{expected:?}"), "{context}");
     }
 }

@@ -12,7 +12,7 @@ use super::{Parsed, duration, is_request, label};
 use crate::language::tokens::Tokens;
 use crate::{
     ClientCommand, Declarations, JOB_LINES_MAX, Job, JobAction, JobCommand, JobFault, JobLine,
-    JobRequest, OnFailure, ProviderOperation, Script, ScriptError,
+    JobRequest, OnFailure, ProviderOperation, Script, ScriptError, VariantFilter,
 };
 
 const JOBS_MAX: usize = 3;
@@ -35,7 +35,11 @@ pub(super) fn is_job_line(script: &Script, tokens: &Tokens<'_>) -> bool {
 }
 
 /// Parses `job bill`, or `job refund for A B`.
-pub(super) fn parse_heading(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
+pub(super) fn parse_heading(
+    script: &mut Script,
+    only: VariantFilter,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<()> {
     tokens.next("job")?;
     let name = tokens.next("the job's name: job bill")?;
     let (name, mut clients) = (label(tokens, name)?, Vec::new());
@@ -46,20 +50,21 @@ pub(super) fn parse_heading(script: &mut Script, tokens: &mut Tokens<'_>) -> Par
         }
     }
     tokens.finish()?;
-    let has_other_job = |it: &&Label| script.jobs.iter().any(|job| job.clients.contains(it));
+    let others = Vec::from_iter(variants_of(script, &only).flat_map(|it| script.jobs_of(it)));
+    let has_other_job = |it: &&Label| others.iter().any(|job| job.clients.contains(it));
     let problem = if script.declarations.clients.is_empty() {
         "declare the clients that run it first: clients A B".to_owned()
-    } else if script.jobs.iter().any(|job| job.name == name) {
+    } else if others.iter().any(|job| job.name == name) {
         format!("job {name} already exists: choose another name")
-    } else if script.jobs.len() == JOBS_MAX {
+    } else if variants_of(script, &only).any(|it| script.jobs_of(it).count() == JOBS_MAX) {
         format!("a script can have at most {JOBS_MAX} jobs: remove one")
     } else if let Some(client) = clients.iter().find(has_other_job) {
         format!("{client} already has a job: a client runs only one")
-    } else if clients.is_empty() && script.jobs.iter().any(|job| job.clients.is_empty()) {
+    } else if clients.is_empty() && others.iter().any(|job| job.clients.is_empty()) {
         format!("say which clients run it: job {name} for {}", script.declarations.clients[0])
     } else {
         let number = tokens.number;
-        script.jobs.push(Job { number, name, clients, gives_up: false, lines: Vec::new() });
+        script.jobs.push(Job { number, only, name, clients, gives_up: false, lines: Vec::new() });
         script.holds_time = true;
         return Ok(());
     };
@@ -101,10 +106,33 @@ pub(super) fn parse_job_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Pa
     Err(tokens.error(problem))
 }
 
+/// Fails unless `client` has a job wherever the next line of the script runs.
+pub(super) fn check_client(
+    script: &Script,
+    only: &VariantFilter,
+    client: &Label,
+) -> Result<(), String> {
+    let has_step = |it: &&str| script.steps.last().is_none_or(|step| step.only.includes(it));
+    let mut variants = variants_of(script, only).filter(has_step);
+    let Some(variant) = variants.find(|it| script.job_of(it, client).is_none()) else {
+        return Ok(());
+    };
+    let place = if script.variants.len() > 1 { format!(" in {variant}") } else { String::new() };
+    Err(format!("{client} has no job{place}: declare one above the first step"))
+}
+
+/// The IDs that a filter selects. A script without variants has one with an empty ID.
+fn variants_of<'a>(script: &'a Script, only: &VariantFilter) -> impl Iterator<Item = &'a str> {
+    let unnamed = script.variants.is_empty().then_some("");
+    script.variants.iter().map(|it| it.id.as_str()).chain(unnamed).filter(|it| only.includes(it))
+}
+
 /// The error for a job that has no lines, or no clients.
 pub(super) fn check_jobs(script: &Script) -> Parsed<()> {
     for job in &script.jobs {
-        let has_job = |client| script.job_of(client).is_some_and(|own| own.name == job.name);
+        let has_job = |client| {
+            variants_of(script, &job.only).any(|it| script.job_of(it, client) == Some(job))
+        };
         let problem = if job.lines.is_empty() {
             "add the job's requests on the lines below, as in: read invoices status"
         } else if !script.declarations.clients.iter().any(has_job) {
