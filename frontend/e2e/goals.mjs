@@ -16,6 +16,8 @@ export const GOALS = {
   "lose-deposit": { miss: [A, PAUSE, B, B, B, A, A], win: [A, A, PAUSE, B, B, B, A] },
   "beat-fence": { miss: [A, A, PAUSE, B, B, B, A], win: [A, A, PAUSE, B, B, A, B] },
   "pay-twice": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
+  "charge-twice": { miss: [A, A, A, A, A], win: [A, A, "Drop A's response", A, B, B, B] },
+  "outwait-key": { miss: [A, "Drop A's response", A, A, A], win: [A, "Drop A's response", "Wait three days", A, A] },
   "lose-transfer": { miss: [APP, "Crash Alice", APP], win: ["Crash Bob", APP, APP] },
   "phase-one": {
     miss: [APP, "Drop: .*to Bob", ALL, "Wait"],

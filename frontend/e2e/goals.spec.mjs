@@ -18,6 +18,8 @@ const SLUGS = [
   "the-coordinator-dies",
   "the-bootstrap-cycle",
   "one-hot-key",
+  // Its clients run a job.
+  "charge-a-card-once",
   // These puzzles read a log that a real crash, a real database or an earlier move has written.
   "what-is-a-durable-object",
   "one-name-one-writer",

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { browserForTests, rowsIn } from "./pages.mjs";
+import { LessonPage, browserForTests, rowsIn } from "./pages.mjs";
+import { publishedLesson } from "./published.mjs";
 import { fragmentOf, savedScenarios } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
@@ -96,4 +97,21 @@ test("a pause in a gap and the cards' Step buttons charge the invoice twice", ()
     await press("Step worker-1: charge");
     await page.getByTestId("stake").getByText("✕ Broken: One charge per invoice").waitFor();
     assert.match(await editor.inputValue(), /worker-1 continue to 4\n\s+pause worker-1/);
+  }));
+
+test("the card payment's lesson ends in the sandbox, where its job holds until it overwrites the stored ID", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt((await publishedLesson("charge-a-card-once")).last);
+    await lesson.runToEnd();
+    await page.getByRole("link", { name: "Open your job in the sandbox" }).click();
+    const [result, editor] = [page.getByTestId("job-search"), page.getByTestId("script")];
+    const search = () => result.getByRole("button", { name: "Search for a failure" }).click();
+    await search();
+    await result.getByText("The rules hold, within these bounds.").waitFor();
+    const script = await editor.inputValue();
+    assert.equal(script.match(/^.*job bill/gm).join(), "job bill");
+    await editor.fill(script.replace("payment=draft if=read", "payment=draft"));
+    await search();
+    await result.getByText("breaks “One charge per invoice”").waitFor();
   }));

@@ -16,6 +16,7 @@ const EARLIER = [
   "the-paused-holder",
   "before-the-first-write",
   "lost-replies",
+  "charge-a-card-once",
   "two-accounts-one-decision",
   "the-coordinator-dies",
 ];
@@ -29,7 +30,7 @@ test("the course starts at the paused holder, and one click on Continue follows 
     await page.waitForURL(`/lessons/${EARLIER[0]}`);
     await lesson.openAt(HOLDER.last);
     await lesson.runToEnd();
-    await page.getByRole("link", { name: /Next on the one-hour path 2 of 6/i }).waitFor();
+    await page.getByRole("link", { name: /Next on the one-hour path 2 of 7/i }).waitFor();
     assert.equal(await page.locator(".next-lesson a").count(), 1);
     await lesson.next.click();
     await page.waitForURL(`/lessons/${EARLIER[1]}`);

@@ -156,6 +156,16 @@ test("search finds a goal by its title, and opens it", () =>
     await page.getByRole("heading", { level: 1, name: "Move the wallet yourself" }).waitFor();
   }));
 
+test("a search for Stripe offers the card payment's lesson and recipe", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/docs");
+    await page.getByRole("button", { name: "Search the site" }).click();
+    await page.getByRole("searchbox").fill("Stripe");
+    for (const url of ["/lessons/charge-a-card-once", "/in-our-system/card-payment"]) {
+      await page.locator(`#search li:nth-child(-n + 5) a[href^='${url}']`).first().waitFor();
+    }
+  }));
+
 test("the API walkthrough calls the site that serves it", () =>
   browser.visit({}, async (page) => {
     await page.goto("/docs/http-api");

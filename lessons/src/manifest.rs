@@ -35,20 +35,21 @@ pub const NUMBERED: &[&str] = &[
     "where-consensus-is-the-answer",
     "a-transfer-under-a-lease",
     "do-you-need-a-lock",
+    "charge-a-card-once",
 ];
 
 /// The lessons that have no number.
 pub const UNNUMBERED: &[&str] = &["the-fence-of-a-coordinator"];
 
-/// The one-hour path. Its lessons are in course order.
+/// The one-hour path.
 pub const PATH: &[Stop] = &[
     Stop::Lesson("the-paused-holder"),
     Stop::Lesson("before-the-first-write"),
     Stop::Challenge("renew-your-way-in"),
     Stop::Lesson("lost-replies"),
+    Stop::Lesson("charge-a-card-once"),
     Stop::Lesson("two-accounts-one-decision"),
     Stop::Lesson("the-coordinator-dies"),
-    Stop::Challenge("strand-a-reservation"),
     Stop::Lesson("do-you-need-a-lock"),
 ];
 

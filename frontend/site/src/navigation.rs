@@ -125,7 +125,7 @@ impl Outline {
 
     /// The lessons of the one-hour path.
     pub(crate) fn path(&self) -> Vec<&Entry> {
-        self.catalog.iter().filter(|entry| entry.in_an_hour).collect()
+        catalog::of_path(&self.catalog)
     }
 
     /// The path's slugs, for `scripts/site/progress.js`.

@@ -28,6 +28,9 @@ pub struct Goal {
     /// The ID of each miss that has its own hint, and that hint.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub miss_hints: Vec<(String, String)>,
+    /// The first word of each line of the clients' job, if the script gives them one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub job: Vec<String>,
     /// The buttons of a puzzle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<MoveText>,
@@ -63,6 +66,12 @@ pub struct MoveText {
 }
 
 impl Goal {
+    /// Notes the job that the goal's variant has in `script`.
+    pub fn with_job(self, script: &Script) -> Self {
+        let lines = script.jobs_of(&self.variant).take(1).flat_map(|job| &job.lines);
+        Self { job: lines.map(|line| line.verb().to_owned()).collect(), ..self }
+    }
+
     /// Whether the goal replaces this step.
     pub fn replaces(&self, variant: &str, step: &str) -> bool {
         self.variant == variant && self.steps.iter().any(|own| own == step)

@@ -1,5 +1,5 @@
 //! Builds the attacks on a lesson's repairs. Each plays a game against one repair. By default that is
-//! the game of the lesson's first goal, whose nodes and captions it then starts with.
+//! the game of the goal that its question follows, whose nodes and captions it then starts with.
 
 use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
 use super::goals::{add_text, check_hints};
@@ -25,11 +25,19 @@ pub(super) fn read(directives: &[Directive], lesson: &Lesson) -> Result<Vec<Atta
     }
     for Attack { goal, own_nodes } in &mut attacks {
         if own_nodes.is_none() {
-            inherit(goal, lesson.goals.first().ok_or("add the goal that the fixes answer")?);
+            let answered = answered_goal(lesson, &goal.id);
+            inherit(goal, answered.ok_or("add the goal that the fixes answer")?);
         }
         check_hints(goal).map_err(|problem| format!("{}: {problem}", goal.id))?;
     }
     Ok(attacks)
+}
+
+/// The first goal in the variant that asks for the repair `id`.
+fn answered_goal<'a>(lesson: &'a Lesson, id: &str) -> Option<&'a Goal> {
+    let (question, _) = id.rsplit_once('-')?;
+    let step = lesson.steps.iter().find(|step| step.prediction(question).is_some())?;
+    lesson.goals.iter().find(|goal| lesson.has_step(&goal.variant, &step.id))
 }
 
 fn apply(attacks: &mut Vec<Attack>, directive: &Directive) -> Result<(), String> {
@@ -82,9 +90,6 @@ pub(super) fn add_nodes(
     script: &Script,
     steps: &mut [StepFocus],
 ) -> Result<(), String> {
-    let is_played = |step: &&StepFocus| {
-        lesson.goals.first().is_some_and(|goal| goal.replaces(&step.variant, &step.step))
-    };
     let declared = |name: &String| {
         let node = script.declarations.nodes().find(|node| node.name() == name);
         node.ok_or_else(|| format!("@own-game: the script does not declare {name}"))
@@ -94,6 +99,9 @@ pub(super) fn add_nodes(
         if step.step != step.variant {
             return Err(format!("remove the step of {}, which is an attack", step.variant));
         }
+        let goal = answered_goal(lesson, &step.variant);
+        let is_played =
+            |it: &&StepFocus| goal.is_some_and(|goal| goal.replaces(&it.variant, &it.step));
         step.nodes = match &attack.own_nodes {
             Some(names) => names.iter().map(declared).collect::<Result<_, _>>()?,
             None => lesson.focus.iter().filter(is_played).flat_map(|it| it.nodes.clone()).collect(),

@@ -52,7 +52,7 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     focus::apply_to_all(&mut steps, &directives, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
-    let attacks = attacks.into_iter().map(|it| it.goal).collect();
+    let attacks = attacks.into_iter().map(|it| it.goal.with_job(&script)).collect();
     Ok(Attempts { script: text, steps, attacks })
 }
 

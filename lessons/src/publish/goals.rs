@@ -11,7 +11,7 @@ pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {
     for (id, text) in &page.goals {
         let goal =
             build(id, text).and_then(|goal| check(&goal, page, script, &goals).map(|()| goal));
-        goals.push(goal.map_err(|problem| format!("goal {id}: {problem}"))?);
+        goals.push(goal.map_err(|problem| format!("goal {id}: {problem}"))?.with_job(script));
     }
     Ok(goals)
 }

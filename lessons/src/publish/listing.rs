@@ -8,6 +8,8 @@ use crate::lesson::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
+/// Marks a job's `stop` line, so that the marked lines are the job's lines, in order.
+const STOP: &str = "stop";
 
 /// `text` is one fenced block. A line can end with `// fix`, and then with `// @OPERATION` or
 /// `// at ACTIVITY`. In SQL, these start with `--`.
@@ -33,7 +35,7 @@ fn read_line(line: &str, keywords: &[&str], comment: &str) -> Result<ListingLine
     };
     let (line, operation) = match line.rsplit_once(&format!(" {comment} @")) {
         Some((line, name)) => {
-            if Operation::ALL.iter().all(|operation| operation.as_str() != name) {
+            if name != STOP && Operation::ALL.iter().all(|it| it.as_str() != name) {
                 return Err(format!("`{name}` is not an operation"));
             }
             (line, Some(name.to_owned()))

@@ -77,10 +77,11 @@ fn early_uses(blocks: &[Block], terms: &[&str]) -> Vec<String> {
 #[test]
 fn path_defines_every_term_before_using_it() {
     let course = &*COURSE;
-    let path = course.lessons.iter().filter(|it| it.entry.in_an_hour);
+    let find = |slug| course.lessons.iter().find(|it| it.entry.slug == slug);
+    let path = Vec::from_iter(lessons::catalog::path::lessons().filter_map(find));
     let terms: Vec<_> = course.glossary.iter().map(|term| term.name.as_str()).collect();
     for is_played in [false, true] {
-        let blocks = path.clone().flat_map(|lesson| blocks(lesson, is_played));
+        let blocks = path.iter().flat_map(|lesson| blocks(lesson, is_played));
         assert_eq!(early_uses(&blocks.collect::<Vec<_>>(), &terms), Vec::<String>::new());
     }
 }

@@ -61,17 +61,19 @@ fn every_published_file_deserializes() {
     }
 }
 
-/// The path covers a pause, a stale token, a lost response, a commit, a crash, then reviews.
+/// The path covers a pause, a stale token, a lost response, a provider, a commit, a crash, then reviews.
 #[test]
 fn one_hour_path_fits_in_an_hour() {
     let lessons = &COURSE.lessons;
-    let path: Vec<_> =
-        lessons.iter().map(|lesson| &lesson.entry).filter(|entry| entry.in_an_hour).collect();
+    let catalog = publish::catalog(lessons);
+    let path = lessons::catalog::of_path(&catalog);
+    assert!(catalog.iter().all(|entry| entry.in_an_hour == path.contains(&entry)));
     let slugs: Vec<_> = path.iter().map(|entry| entry.slug.as_str()).collect();
     let expected = [
         "the-paused-holder",
         "before-the-first-write",
         "lost-replies",
+        "charge-a-card-once",
         "two-accounts-one-decision",
         "the-coordinator-dies",
         "do-you-need-a-lock",
@@ -79,7 +81,7 @@ fn one_hour_path_fits_in_an_hour() {
     assert_eq!(slugs, expected);
     assert_eq!(slugs[0], lessons::catalog::PATH_START);
     assert!(lessons::catalog::path::lessons().eq(expected));
-    let minutes = lessons::catalog::minutes_of_the_hour(&publish::catalog(lessons));
+    let minutes = lessons::catalog::minutes_of_the_hour(&catalog);
     assert!((45..=60).contains(&minutes), "{minutes} minutes");
 }
 
@@ -93,7 +95,9 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
-    let path: Vec<_> = lessons::catalog::path::lessons().collect();
+    // The card payment has no short version, because a learner finds its fixes by attacking them.
+    let path = lessons::catalog::path::lessons().filter(|slug| *slug != "charge-a-card-once");
+    let path: Vec<_> = path.collect();
     let mut taught: Vec<_> = taught.collect();
     taught.dedup();
     assert_eq!(taught, [&path[..path.len() - 2], &["blast-radius"]].concat());

@@ -27,7 +27,7 @@ fn a_lesson_shows_its_place_and_keeps_its_released_number() {
         (name, format!("{position} of {}", track.lessons.len()))
     };
     for (slug, number, (name, place)) in [
-        ("lost-replies", 8, ("One-hour path", "3 of 6".to_owned())),
+        ("lost-replies", 8, ("One-hour path", "3 of 7".to_owned())),
         ("redlock", 12, in_track(1, "Your lock")),
         ("one-hot-key", 16, in_track(4, "Durable Objects")),
         ("the-fence-of-a-coordinator", 0, in_track(3, "Appendix")),

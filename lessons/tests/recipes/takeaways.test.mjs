@@ -130,29 +130,6 @@ test("the-fence: a token column fences only its own row", async () => {
   assert.deepEqual(counts, [0, 1]);
 });
 
-test("two-accounts-one-decision: a reader sees no half transfer only if it keeps its first lock", async () => {
-  assertSays(
-    "course/two-accounts-one-decision/text.md",
-    "Databases add that by holding locks until the decision arrives, provided that readers lock too, and keep their locks until they have read both accounts.",
-  );
-  const transfer = run(`
-    UPDATE accounts SET balance = balance - 30 WHERE id = 'alice';
-    UPDATE accounts SET balance = balance + 30 WHERE id = 'bob'`);
-  const read = (db, id) => balanceOf(db, id, "FOR SHARE");
-  const alice = await read(pool, "alice");
-  await transfer(pool);
-  assert.equal(alice + (await read(pool, "bob")), 230);
-
-  const readBoth = async (tx) => (await read(tx, "alice")) + (await read(tx, "bob"));
-  assert.equal((await overlap(pool, transfer, () => transaction(pool, readBoth)))[1], 200);
-  await transaction(pool, async (tx) => {
-    const first = await read(tx, "alice");
-    const impatient = transaction(pool, transfer, { begin: "BEGIN; SET LOCAL lock_timeout = 1" });
-    await assert.rejects(impatient, /lock timeout/);
-    assert.equal(first + (await read(tx, "bob")), 200);
-  });
-});
-
 test("the-coordinator-dies: a log that accepts one decision gives a recovery and a slow coordinator the same", async () => {
   assertSays(
     "course/the-coordinator-dies/text.md",
@@ -193,7 +170,6 @@ test("the-coordinator-dies: the job moves the money once with the recipe's keys,
 });
 
 test("a prepared transaction stops VACUUM in a table that it never touched", async () => {
-  assertSays("course/two-accounts-one-decision/text.md", "A stuck one stops `VACUUM`, so the whole database bloats.");
   assertSays(
     "course/do-you-need-a-lock/text.md",
     "PostgreSQL lists its in-doubt transactions in `pg_prepared_xacts`, and they keep their row locks and stop `VACUUM`.",

@@ -4,6 +4,7 @@
 //! Invariant: every win leaves the script's state, as far as a later step shows it.
 
 pub mod attack;
+mod billing;
 mod lab;
 mod load;
 mod plain_transfer;
@@ -25,6 +26,7 @@ pub use lab::{Lab, LessonLab};
 use crate::engine::program::FENCED_WRITE;
 use crate::engine::stage;
 use crate::playback::Names;
+use billing::Billing;
 use load::Load;
 use plain_transfer::PlainTransfer;
 use puzzle::Puzzle;
@@ -42,7 +44,7 @@ const START: &str = "start";
 pub enum Choice {
     /// Runs the next line of the client with this index.
     Run(usize),
-    /// Pauses the holder until its lease expires.
+    /// Pauses the holder until its lease expires, or lets so much time pass that a key does.
     Expire,
     LoseRequest,
     LoseReply,
@@ -158,6 +160,7 @@ enum Kind {
     TwoPhase(TwoPhase),
     Puzzle(Puzzle),
     Load(Load),
+    Billing(Box<Billing>),
 }
 
 impl From<Race> for Kind {
@@ -183,7 +186,8 @@ impl Game {
             "phase-one" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::One)),
             "phase-two" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::Two)),
             "serve-rush" => Kind::Load(Load::new()),
-            id => Puzzle::new(id).map(Kind::Puzzle).or_else(|| Some(repairs::find(id)?.0))?,
+            _ if !goal.job.is_empty() => Kind::Billing(Billing::new(&goal.job).into()),
+            id => Puzzle::new(id).map(Kind::Puzzle).or_else(|| repairs::game(id))?,
         };
         Some(Self { kind, goal: goal.clone() })
     }
@@ -196,6 +200,7 @@ impl Game {
             Kind::TwoPhase(game) => game.board(),
             Kind::Puzzle(game) => game.board(&self.goal.moves),
             Kind::Load(game) => game.board(),
+            Kind::Billing(game) => game.board(),
         };
         let Goal { statuses, misses, miss_hints, hint, .. } = &self.goal;
         let text = |texts: &[(String, String)], id: Option<&str>| {
@@ -222,6 +227,7 @@ impl Game {
             Kind::TwoPhase(game) => game.play(choice, lab).await,
             Kind::Puzzle(game) => game.play(choice, lab).await,
             Kind::Load(game) => game.play(choice, lab).await,
+            Kind::Billing(game) => game.play(choice, lab).await,
         }?;
         Ok(true)
     }

@@ -27,6 +27,8 @@ function runCall(listing, argument, events, start) {
     const send = async (operation, to, fields) => {
       const isNext = (it) => it.operation === operation || isOwn(listing, it);
       const index = events.findIndex((event, at) => at >= end && isNext(event));
+      const crash = events.findIndex((event, at) => at >= end && event.turn === "crashes");
+      if (end > start && crash >= 0 && (index < 0 || crash < index)) return stop({ isComplete: true });
       if (index < 0) return stop({ unsent: operation });
       const logged = events[index];
       const problem = difference(logged, operation, to, fields);

@@ -10,7 +10,7 @@ export class RequestError extends Error {
 }
 
 /** Returns the reply if it has one of these outcomes, and throws otherwise. */
-function accepted(reply, ...outcomes) {
+export function accepted(reply, ...outcomes) {
   if (!outcomes.includes(reply.outcome)) throw new RequestError(reply.outcome);
   return reply;
 }

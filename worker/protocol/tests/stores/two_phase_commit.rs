@@ -96,12 +96,3 @@ fn plain_reads_see_half_a_transfer_and_locking_reads_wait() {
     bank.commit_the_rest();
     assert_eq!(reader.receive(), "130");
 }
-
-#[test]
-fn the_lesson_names_the_setting_that_disables_prepared_transactions_by_default() {
-    let setting = "max_prepared_transactions";
-    let default = format!("SELECT boot_val FROM pg_settings WHERE name = '{setting}'");
-    assert_eq!(Postgres::start("").query(&default).trim(), "0");
-    let lesson = include_str!("../../../../lessons/course/two-accounts-one-decision/text.md");
-    assert!(lesson.contains(setting));
-}

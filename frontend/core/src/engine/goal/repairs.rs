@@ -29,45 +29,53 @@ pub(super) fn refund(write: &str) -> Retry {
     Retry::new(Program::new(&[ACQUIRE, CLAIM, READ, write, AWAITED_RELEASE]))
 }
 
-/// A repair's game, and the moves of Show me, a clicker and a presenter's what-if.
-pub(super) fn find(id: &str) -> Option<(Kind, &'static [Choice])> {
-    use Choice::{Alarm, Expire, LoseReply, LoseRequest};
-    const LATE_WRITE: &[Choice] = &[A, A, Expire, B, B, B, A];
-    const EARLY_WRITE: &[Choice] = &[A, A, Expire, B, B, A, B];
-    const LOST_REPLY: &[Choice] = &[A, A, A, LoseReply, A];
+/// The game of a repair whose program is here, and not a job in its lesson's script.
+pub(super) fn game(id: &str) -> Option<Kind> {
     Some(match id {
-        "stale-write-1" => (deposit(PLAIN).with_ttl(300_000).into(), LATE_WRITE),
-        "stale-write-2" => (
-            deposit(&[ACQUIRE, READ, RENEW, WRITE, RELEASE]).into(),
-            &[A, A, A, Expire, B, B, B, B, A],
-        ),
-        "stale-write-3" => (
-            deposit(&["acquire lock ttl=30s watchdog", READ, WRITE, RELEASE]).into(),
-            &[A, Alarm, A, Expire, B, B, B, A],
-        ),
-        "stale-write-4" => (deposit(WITH_TOKEN).into(), LATE_WRITE),
-        "gap-1" => (purchases(WITH_TOKEN).into(), EARLY_WRITE),
+        "stale-write-1" => deposit(PLAIN).with_ttl(300_000).into(),
+        "stale-write-2" => deposit(&[ACQUIRE, READ, RENEW, WRITE, RELEASE]).into(),
+        "stale-write-3" => deposit(&["acquire lock ttl=30s watchdog", READ, WRITE, RELEASE]).into(),
+        "stale-write-4" => deposit(WITH_TOKEN).into(),
+        "gap-1" => purchases(WITH_TOKEN).into(),
         "gap-2" => {
             let check = "latest = read ledger balance token=none\nretry if latest != balance";
-            let job = [ACQUIRE, READ, check, FENCED_WRITE, RELEASE];
-            (purchases(&job).into(), &[A, A, A, Expire, B, B, B, A, B])
+            purchases(&[ACQUIRE, READ, check, FENCED_WRITE, RELEASE]).into()
         }
-        "gap-3" => {
-            let job = [ACQUIRE, CLAIM, READ, FENCED_WRITE, RELEASE];
-            (purchases(&job).into(), &[A, A, A, Expire, B, B, B, A])
-        }
-        "gap-4" => {
-            (purchases(&[ACQUIRE, "sleep 10s", READ, FENCED_WRITE, RELEASE]).into(), EARLY_WRITE)
-        }
+        "gap-3" => purchases(&[ACQUIRE, CLAIM, READ, FENCED_WRITE, RELEASE]).into(),
+        "gap-4" => purchases(&[ACQUIRE, "sleep 10s", READ, FENCED_WRITE, RELEASE]).into(),
         "double-refund-1" => {
             let acquire = "acquire lock ttl=30s or stop";
             let job = ["on failure stop", acquire, CLAIM, READ, FENCED_WRITE, RELEASE];
-            (Retry::new(Program::new(&job)).into(), &[A, A, A, LoseRequest, A])
+            Retry::new(Program::new(&job)).into()
         }
-        "double-refund-2" => (refund("apply ledger balance+=20 id=random").into(), LOST_REPLY),
-        "double-refund-3" => (refund(KEYED_WRITE).into(), LOST_REPLY),
-        "lock-free-2" => (deposit(&[READ, WRITE]).into(), &[A, Expire, B, B, A]),
-        "lock-free-3" => (deposit(&[ADD]).into(), &[Expire, B, A]),
+        "double-refund-2" => refund("apply ledger balance+=20 id=random").into(),
+        "double-refund-3" => refund(KEYED_WRITE).into(),
+        "lock-free-2" => deposit(&[READ, WRITE]).into(),
+        "lock-free-3" => deposit(&[ADD]).into(),
+        _ => return None,
+    })
+}
+
+/// The moves of Show me, a clicker and a presenter's what-if.
+pub(super) fn moves(id: &str) -> Option<&'static [Choice]> {
+    use Choice::{Alarm, Expire, LoseReply, LoseRequest};
+    Some(match id {
+        "stale-write-1" | "stale-write-4" => &[A, A, Expire, B, B, B, A],
+        "stale-write-2" => &[A, A, A, Expire, B, B, B, B, A],
+        "stale-write-3" => &[A, Alarm, A, Expire, B, B, B, A],
+        "gap-1" | "gap-4" => &[A, A, Expire, B, B, A, B],
+        "gap-2" => &[A, A, A, Expire, B, B, B, A, B],
+        "gap-3" => &[A, A, A, Expire, B, B, B, A],
+        "double-refund-1" => &[A, A, A, LoseRequest, A],
+        "double-refund-2" | "double-refund-3" => &[A, A, A, LoseReply, A],
+        "lock-free-2" => &[A, Expire, B, B, A],
+        "lock-free-3" => &[Expire, B, A],
+        "double-charge-1" => &[A, A, A, Expire, B, B, B, B, A],
+        "double-charge-2" => &[A, A, A, LoseRequest, A, A, A, A],
+        "double-charge-3" => &[A, A, LoseReply, A, A, A, A, A, A],
+        "expired-key-1" => &[A, B, B, B, Expire, A],
+        "expired-key-2" => &[A, A, B, B, B, B, Expire, A],
+        "expired-key-3" => &[A, A, A, A, LoseReply, Expire, A, A, A, A],
         _ => return None,
     })
 }

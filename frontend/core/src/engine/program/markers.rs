@@ -76,6 +76,8 @@ fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> O
     let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
     let sent = |index: usize| Line::sending(&lines[index].operation.as_deref()?.into());
     match event {
+        // A job knows its place, and its listing marks each of its lines.
+        JobMoved { state, .. } => requests.nth(state.line),
         // A write on the way to the `finally` block is an error handler's, which has no marked line.
         RequestSent { operation, .. }
             if Line::sending(operation) == Some(Line::Write)

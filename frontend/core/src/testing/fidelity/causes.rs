@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use protocol::control::{FaultAction, OutboxAction};
+use protocol::ids::Label;
+use protocol::provider::KEY_TTL_MS;
 use protocol::trace::TraceEvent;
 use script::client::Outcome;
 use script::job::Response;
@@ -22,30 +24,33 @@ enum Fault {
     Clock,
     Network,
     Operator,
+    /// A wait in which a provider forgets its keys.
+    KeyExpiry,
 }
 
 /// Finds the faults in a sequence of commands.
 #[derive(Default)]
 struct Faults {
-    withheld: Option<Fault>,
+    withheld: BTreeSet<Fault>,
     seen: BTreeSet<Fault>,
-    is_paused: bool,
+    paused: BTreeSet<Label>,
 }
 
 impl Faults {
-    fn without(fault: Fault) -> Self {
-        Self { withheld: Some(fault), ..Self::default() }
+    fn without(faults: impl IntoIterator<Item = Fault>) -> Self {
+        Self { withheld: faults.into_iter().collect(), ..Self::default() }
     }
 
     fn withholds(&mut self, command: &Command) -> bool {
         use ObjectCommand as Object;
         let fault = match command {
-            Command::Resume(_) if !self.is_paused => return false,
-            Command::Pause(_) | Command::Resume(_) => {
-                self.is_paused = !self.is_paused;
+            Command::Pause(client) => {
+                self.paused.insert(client.clone());
                 Fault::Pause
             }
-            Command::Wait(_) | Command::WaitExpiry(_) if self.is_paused => Fault::Pause,
+            Command::Resume(client) if self.paused.remove(client) => Fault::Pause,
+            Command::Wait(_) | Command::WaitExpiry(_) if !self.paused.is_empty() => Fault::Pause,
+            Command::Wait(ms) if *ms >= KEY_TTL_MS => Fault::KeyExpiry,
             Command::Object(_, Object::Crash(_)) => Fault::Crash,
             Command::Object(_, Object::Restart) if self.seen.contains(&Fault::Crash) => {
                 Fault::Crash
@@ -66,7 +71,7 @@ impl Faults {
             _ => return false,
         };
         self.seen.insert(fault);
-        self.withheld == Some(fault)
+        self.withheld.contains(&fault)
     }
 }
 
@@ -105,7 +110,12 @@ fn no_goal_is_won_without_its_faults() {
         for play in goal.plays.iter().filter(|play| play.board.standing == Standing::Won) {
             let mut faults = Faults::default();
             assert!(wins(goal, play, &mut faults));
-            found.extend(needless(&goal.goal.id, faults, |faults| wins(goal, play, faults)));
+            if goal.goal.job.is_empty() {
+                found.extend(needless(&goal.goal.id, faults, |faults| wins(goal, play, faults)));
+            } else {
+                // A job's game allows two faults in one run, and either may be enough.
+                assert!(!wins(goal, play, &mut Faults::without(faults.seen)), "{play:?}");
+            }
         }
     }
     assert_exempt(found, &[exemptions::GOALS, exemptions::ATTACKS].concat());
@@ -114,7 +124,7 @@ fn no_goal_is_won_without_its_faults() {
 /// Reports a run that has no fault, or that `ends_alike` without one of them.
 fn needless(name: &str, faults: Faults, ends_alike: impl Fn(&mut Faults) -> bool) -> Vec<String> {
     let none = faults.seen.is_empty().then(|| format!("{name}: no fault in its own steps"));
-    let needless = faults.seen.into_iter().filter(|it| ends_alike(&mut Faults::without(*it)));
+    let needless = faults.seen.into_iter().filter(|it| ends_alike(&mut Faults::without([*it])));
     needless.map(|fault| format!("{name}: needs no {fault:?}")).chain(none).collect()
 }
 

@@ -77,6 +77,10 @@ fn sweep_a_fault_stays_inside_its_lessons_system() {
                     inject(&mut run, step, &entry).iter().map(|it| format!("{place}: {it}")),
                 );
                 let mut later = entries(&run, step);
+                // Every job has ended.
+                if later.is_empty() && !story.script.jobs.is_empty() {
+                    break;
+                }
                 entry = later.remove(next() as usize % later.len());
             }
             transcripts.push(transcript(&place, &run, Some(step)));

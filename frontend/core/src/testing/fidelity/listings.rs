@@ -27,7 +27,7 @@ pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) ->
             let is_received = own.any(|it| matches!(it.kind, TraceKind::ReplyReceived { .. }));
             let mut fields = json!(event.kind);
             fields["client"] = event.node.name().into();
-            fields["time"] = log.time_ms(index).into();
+            fields["time"] = (log.time_ms(index) - log.time_ms(0)).into();
             fields["step"] = json!(step.map(|step| &step.step));
             fields["shown"] = json!(step.map_or(&[][..], |step| &step.listings));
             (fields["body"], fields["reply"]) = (body, json!(is_received.then_some(reply)));

@@ -31,11 +31,16 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
 });
 
 /// Every order of every attack's moves, apart from requests for a held lock, which change nothing.
+/// A script's job has too many orders, so it gets random walks, and the search judges it.
 pub(crate) static ATTACKS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
     let search = |story: Story| {
         let goal = story.lesson.attack(&story.variant)?.clone();
         let played = PlayedGoal { goal, story, plays: Vec::new() };
-        Some(PlayedGoal { plays: played.enumerate(Game::is_blocked), ..played })
+        let plays = match played.goal.job.is_empty() {
+            true => played.enumerate(Game::is_blocked),
+            false => played.walk(),
+        };
+        Some(PlayedGoal { plays, ..played })
     };
     repairs().filter_map(search).collect()
 });

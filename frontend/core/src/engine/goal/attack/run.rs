@@ -28,7 +28,7 @@ impl Run {
     pub fn new(lesson: &Lesson, id: &str, moves: &Moves) -> Option<Self> {
         let (attempts, goal) = (lesson.attempts.as_ref()?, lesson.attack(id)?.clone());
         let step = attempts.steps.iter().find(|step| step.variant == id)?;
-        let (mut game, scripted) = (Game::new(&goal)?, repairs::find(id)?.1);
+        let (mut game, scripted) = (Game::new(&goal)?, repairs::moves(id)?);
         let (choices, is_scripted) = match moves {
             Moves::Own(own) => (own.as_slice(), false),
             Moves::Scripted(n) => (scripted.get(..*n).unwrap_or(scripted), true),

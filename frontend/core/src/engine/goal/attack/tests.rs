@@ -50,10 +50,14 @@ fn repairs() -> Vec<(&'static Lesson, Repair, bool)> {
 
 #[test]
 fn the_search_breaks_every_wrong_repair_and_no_right_one() {
-    assert_eq!((repairs().len(), ATTACKS.len()), (13, 13));
+    assert_eq!((repairs().len(), ATTACKS.len()), (19, 19));
     for (_, repair, is_right) in repairs() {
         let (id, mut results) = (repair.id.as_str(), BTreeSet::new());
         let played = ATTACKS.iter().find(|it| it.goal.id == id).unwrap();
+        if !played.goal.job.is_empty() {
+            // `billing` has the tests of these.
+            continue;
+        }
         // The correct balance, and those that the attack's task asks for.
         let (correct, damaged) = match id.rsplit_once('-').unwrap().0 {
             "stale-write" | "lock-free" => (115, &[95][..]),

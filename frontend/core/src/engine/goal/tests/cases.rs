@@ -20,6 +20,8 @@ const CASES: &[Case] = &[
     .and(|log, _| count(log, "write_refused") == 0),
     case("pay-twice", "ledger.balance=140", "job-lock.token=2 job-lock.holder=nothing")
         .harmless(&["ledger.balance=120"]),
+    case("charge-twice", "stripe.charged=98", "").harmless(&["stripe.charged=49"]).endless(),
+    case("outwait-key", "stripe.charged=98", "").harmless(&["stripe.charged=49"]).endless(),
     case("lose-transfer", "payer.alice_balance=70 payee.bob_balance=100", "").harmless(&[
         "payer.alice_balance=70 payee.bob_balance=130",
         "payer.alice_balance=100 payee.bob_balance=100",
@@ -83,7 +85,7 @@ pub(crate) struct Case {
     /// A part of the line above each gap that has a button. A gap is a line's index, so an edit of
     /// its listing could move it.
     pub(super) gaps: &'static [&'static str],
-    /// Whether the game can go on forever, and so gets random walks instead of every order of moves.
+    /// Whether the game has too many orders of moves to play them all, and so gets random walks.
     pub(crate) is_endless: bool,
 }
 

@@ -21,8 +21,9 @@ fn a_printed_card_has_the_value_and_the_first_facts_of_its_card_on_screen() {
             for column in grid.columns.iter().filter(|column| !column.is_shared()) {
                 let card = cards::face(&grid, column, moment).card;
                 let facts = card.details.iter().take(2).map(|it| format!(" {}", it.text));
-                let expected =
-                    format!("{} {}{}", column.title, card.value, String::from_iter(facts));
+                let (facts, external) = (String::from_iter(facts), column.is_external());
+                let label = if external { " external" } else { "" };
+                let expected = format!("{}{label} {}{facts}", column.title, card.value);
                 assert!(
                     printed.contains(&expected),
                     "{}: no “{expected}” in {printed}",
