@@ -63,7 +63,9 @@ fn lesson(lesson: &Lesson) -> [String; 2] {
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let lines = script.setup.iter().chain(steps.iter().flat_map(|step| &step.lines));
     let actor = |line: &Line| match &line.command {
-        Command::Client { client, .. } if line.only.includes(&variant) => Some(client.clone()),
+        Command::Client { client, .. } | Command::Job(client, _) => {
+            line.only.includes(&variant).then(|| client.clone())
+        }
         _ => None,
     };
     let actors: Vec<_> = lines.filter_map(actor).collect();

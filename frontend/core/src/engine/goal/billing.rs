@@ -163,7 +163,7 @@ impl Billing {
                 format!("{name}'s {verb} is rejected, so its job fails.")
             }
             _ if place.line == 0 => format!("The queue will run {name}'s job again."),
-            (_, Some(next)) => format!("{name}'s next line is its {next}."),
+            (_, Some(next)) => format!("{name} will {next} next."),
         })
     }
 
