@@ -58,6 +58,30 @@ test("a search tells how far it is, and what it has shown when it is stopped", (
     assert.equal(await search.button.innerText(), "Check all schedules");
   }));
 
+test("the largest search stops at its memory budget, and says that it is incomplete", WEEKLY, () =>
+  browser.visit({}, async (page) => {
+    const search = new BreakPage(page);
+    await search.open("?callers=3&crashes=2&alarms=3&failures=2&losses=2&duplicates=2&inquiries=2&accounts=3");
+    assert.equal(await search.search(), "gave-up");
+    assert.match(await search.result.innerText(), /Search incomplete[^]*used up its memory budget/);
+  }));
+
+for (const query of ["?rules=repaired", "?about=lease"]) {
+  test(`with any one rule off, the default bounds of ${query} reach a verdict`, WEEKLY, () =>
+    browser.visit({}, async (page) => {
+      const search = new BreakPage(page);
+      await search.open(query);
+      const boxes = page.locator("[data-rule]").getByRole("checkbox", { includeHidden: true });
+      const nRules = await boxes.count();
+      assert.ok(nRules >= 12, `${nRules} rules`);
+      for (let index = 0; index < nRules; index += 1) {
+        await search.open(query);
+        await boxes.nth(index).dispatchEvent("click");
+        assert.match(await search.search(), /clean|broken/, page.url());
+      }
+    }));
+}
+
 test("the address holds the plan, and a number out of range is put right", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);

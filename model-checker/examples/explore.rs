@@ -1,27 +1,40 @@
-//! Benchmarks the model checker by exploring every state of the page's default transfer model.
+//! Explores every state of the page's default transfer model, for `cargo xtask bench`.
 //!
-//! Prints one line of JSON, for `cargo xtask bench`.
+//! The argument chooses the checker: `ours`, `stateright`, or `stateright-tables`, which lends
+//! stateright this crate's tables. Each uses one thread. Prints one line of JSON.
 #![allow(clippy::print_stdout, reason = "a program: standard output is its interface")]
+
+#[path = "../tests/model/peer.rs"]
+#[allow(unreachable_pub, reason = "the tests share it")]
+mod peer;
 
 use std::time::Instant;
 
-use model_checker::{Explorer, ExtraRequest, TransferBounds, TransferModel};
-use protocol::rules::Rules as _;
-use protocol::transaction::TwoPhaseRules;
+use model_checker::{Explorer, Property as _, TransferModel, TransferProperty};
+use serde_json::json;
+use stateright::{Checker as _, Model as _};
 
-fn main() {
-    let bounds =
-        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
-    let rules = TwoPhaseRules::repaired();
-    let model = TransferModel {
-        rules,
-        n_accounts: 2,
-        votes_no: false,
-        extra_request: ExtraRequest::Nothing,
-        bounds,
+fn main() -> Result<(), String> {
+    let (model, started_at) = (TransferModel::default(), Instant::now());
+    let with_stateright = |start| {
+        let properties = TransferProperty::ALL.to_vec();
+        let adapter = peer::StaterightAdapter { model, start, properties };
+        adapter.checker().threads(1).spawn_bfs().join().unique_state_count()
     };
-    let started_at = Instant::now();
-    let (_, n_states) = Explorer::new(model).exhaust();
+    let n_states = match std::env::args().nth(1).as_deref() {
+        Some("ours") => Explorer::new(model).exhaust().1,
+        Some("stateright") => with_stateright(model.start_without_tables()),
+        Some("stateright-tables") => with_stateright(model.start()),
+        _ => return Err("name a checker: ours, stateright or stateright-tables".to_owned()),
+    };
     let seconds = started_at.elapsed().as_secs_f64();
-    println!(r#"{{"n_states":{n_states},"seconds":{seconds:.3}}}"#);
+    println!("{}", json!({"n_states": n_states, "seconds": seconds, "peak_mb": peak_mb()}));
+    Ok(())
+}
+
+/// The peak resident memory, which only Linux reports here.
+fn peak_mb() -> Option<f64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    Some(line.trim_end_matches("kB").trim().parse::<f64>().ok()? * 1.024e-3)
 }

@@ -1,8 +1,9 @@
 //! Breadth-first search, so the first counterexample found is a shortest one.
 //!
 //! States are identified only by a 64-bit fingerprint, so a hash collision would merge two states.
-//! With a million states, the probability of any collision is about 1 in 37 million.
+//! With five million states, the probability of any collision is about 1 in 1.5 million.
 
+use std::collections::hash_map::Entry;
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
@@ -19,6 +20,16 @@ pub struct Progress {
     pub n_waiting: usize,
     /// The distance in steps from the initial state to the most recently expanded state.
     pub depth: u32,
+    /// How much of the page's memory budget is in use. Only the search's host can measure it.
+    #[serde(default)]
+    pub memory_percent: usize,
+}
+
+impl Progress {
+    /// Whether the memory budget is used up.
+    pub fn is_out_of_memory(self) -> bool {
+        self.memory_percent >= 100
+    }
 }
 
 /// The result of a completed search.
@@ -43,8 +54,8 @@ pub struct Explorer<M: Model> {
     checked_bits: u32,
     /// Maps each visited state's fingerprint to its parent's. The initial state maps to itself.
     seen: HashMap<u64, u64, BuildHasherDefault<IdentityHasher>>,
-    /// States to expand, with their depths.
-    queue: VecDeque<(M::State, u32)>,
+    /// States to expand, with their fingerprints and depths.
+    queue: VecDeque<(M::State, u64, u32)>,
     depth: u32,
     /// The union of the property bits of all visited states.
     property_bits: u32,
@@ -59,7 +70,7 @@ impl<M: Model> Explorer<M> {
         let mut seen = HashMap::default();
         let fingerprint = fingerprint(&start);
         seen.insert(fingerprint, fingerprint);
-        let queue = VecDeque::from([(start, 0)]);
+        let queue = VecDeque::from([(start, fingerprint, 0)]);
         let checked_bits = always::<M::Property>().map(M::Property::bit).sum();
         Self { model, checked_bits, seen, queue, depth: 0, property_bits: 0, first_violation: None }
     }
@@ -73,7 +84,7 @@ impl<M: Model> Explorer<M> {
     /// Returns the progress so far.
     pub fn progress(&self) -> Progress {
         let (n_states, n_waiting) = (self.seen.len(), self.queue.len());
-        Progress { n_states, n_waiting, depth: self.depth }
+        Progress { n_states, n_waiting, depth: self.depth, memory_percent: 0 }
     }
 
     /// Expands up to `n_states` states. Returns the verdict if the search has finished.
@@ -98,22 +109,19 @@ impl<M: Model> Explorer<M> {
 
     /// Expands the oldest queued state. Returns `false` if the queue is empty.
     fn expand(&mut self) -> bool {
-        let Some((state, depth)) = self.queue.pop_front() else { return false };
+        let Some((state, parent, depth)) = self.queue.pop_front() else { return false };
         self.depth = depth;
-        let parent = fingerprint(&state);
         for action in self.model.actions(&state) {
             let Some(next) = self.model.next(&state, &action) else { continue };
             let fingerprint = fingerprint(&next);
-            if self.seen.contains_key(&fingerprint) {
-                continue;
-            }
-            self.seen.insert(fingerprint, parent);
+            let Entry::Vacant(unseen) = self.seen.entry(fingerprint) else { continue };
+            unseen.insert(parent);
             let bits = M::property_bits(&next);
             self.property_bits |= bits;
             if bits & self.checked_bits != 0 && self.first_violation.is_none() {
                 self.first_violation = Some(fingerprint);
             }
-            self.queue.push_back((next, depth + 1));
+            self.queue.push_back((next, fingerprint, depth + 1));
         }
         true
     }

@@ -49,7 +49,7 @@ impl<T> Deref for HashedArc<T> {
 
 impl<T: PartialEq> PartialEq for HashedArc<T> {
     fn eq(&self, other: &Self) -> bool {
-        **self == **other
+        Arc::ptr_eq(&self.0, &other.0) || **self == **other
     }
 }
 

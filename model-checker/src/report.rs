@@ -12,8 +12,8 @@ use crate::nonblocking::NonblockingModel;
 use crate::replay::{Replay, capitalized};
 use crate::transfer::TransferModel;
 
-/// The search stops at this many states, which use a few hundred megabytes.
-pub const STATES_MAX: usize = 1_000_000;
+/// The page's search stops once its heap has reached this size.
+const MEMORY_BYTES_MAX: usize = 500_000_000;
 
 /// The model to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,10 +78,20 @@ pub enum Report {
     Searching(Progress),
     /// The search explored every state and found no violation.
     Clean(Progress),
-    /// The search reached [`STATES_MAX`] states without finding a violation.
+    /// The search used up its memory budget without finding a violation.
     GaveUp(Progress),
     /// The search found a violation.
     Broken(Counterexample),
+}
+
+impl Report {
+    /// Adds the size of the search's heap to its progress, and ends the search at its budget.
+    #[must_use]
+    pub fn with_memory(self, n_bytes: usize) -> Self {
+        let Self::Searching(progress) = self else { return self };
+        let progress = Progress { memory_percent: n_bytes / (MEMORY_BYTES_MAX / 100), ..progress };
+        if progress.is_out_of_memory() { Self::GaveUp(progress) } else { Self::Searching(progress) }
+    }
 }
 
 /// A shortest schedule that violates an invariant.
@@ -113,7 +123,6 @@ pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: u
     let progress = explorer.progress();
     match verdict {
         Some(Verdict::Clean) => Report::Clean(progress),
-        None if progress.n_states >= STATES_MAX => Report::GaveUp(progress),
         None => Report::Searching(progress),
         Some(Verdict::Broken { violated, schedule }) => {
             let (replay, no_replay_reason) = match model.replay(&violated, &schedule) {

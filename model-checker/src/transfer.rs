@@ -7,13 +7,16 @@
 //!
 //! [`ExtraRequest`] exercises three rules that a single valid transfer never needs.
 
+mod nodes;
 pub mod schedule;
 mod steps;
 pub mod system;
+mod tables;
 
 use core::fmt;
 
 use protocol::ids::{Name, Value};
+use protocol::rules::Rules as _;
 use protocol::transaction::coordinator::Run;
 use protocol::transaction::message::Message;
 use protocol::transaction::{Leg, Legs, TwoPhaseRules};
@@ -79,6 +82,20 @@ pub struct TransferModel {
     pub bounds: TransferBounds,
 }
 
+impl Default for TransferModel {
+    /// Every rule on, with two clients and two participants, one crash, one alarm and one failed call.
+    fn default() -> Self {
+        let none = TransferBounds::default();
+        Self {
+            rules: TwoPhaseRules::repaired(),
+            n_accounts: 2,
+            votes_no: false,
+            extra_request: ExtraRequest::Nothing,
+            bounds: TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..none },
+        }
+    }
+}
+
 /// A message in flight, with the index of its transaction and then the index of its participant.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum InFlight {
@@ -89,7 +106,7 @@ pub enum InFlight {
 }
 
 /// A client's request to a coordinator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ClientRequest {
     /// The transfer.
     Usual,

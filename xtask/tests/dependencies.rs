@@ -69,8 +69,11 @@ fn protocol_depends_only_on_serde_and_strum() {
 }
 
 #[test]
-fn the_model_checker_adds_no_dependencies_to_protocol() {
-    check("model-checker", &[&["model-checker", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
+fn the_model_checker_adds_only_a_hasher_to_protocol() {
+    check(
+        "model-checker",
+        &[&["model-checker", "protocol", "rustc-hash"], SERDE, SERDE_JSON, STRUM, MACROS],
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Formats names, durations and numbers for display.
 
 use protocol::ids::{Label, NodeId, ObjectKind};
+pub use protocol::provider::dollars;
 use protocol::trace::Verb;
 use protocol::transaction::Decision;
 
@@ -52,7 +53,7 @@ pub fn plain(sentence: &str) -> String {
 
 /// A number with a noun that has a regular plural: `1 attendee`, `23 attendees`.
 pub fn count(n: usize, noun: &str) -> String {
-    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+    format!("{} {noun}{}", thousands(n), if n == 1 { "" } else { "s" })
 }
 
 /// `a, b and c`.
@@ -61,11 +62,6 @@ pub fn list(items: &[String]) -> String {
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
         _ => items.concat(),
     }
-}
-
-/// An amount of money: `$30`, `-$10`.
-pub fn dollars(amount: i64) -> String {
-    format!("{}${}", if amount < 0 { "-" } else { "" }, amount.unsigned_abs())
 }
 
 /// A credit or debit: `+$30`, `-$10`.
@@ -153,7 +149,7 @@ pub(crate) fn countdown(ms: u64) -> String {
 
 /// Like [`span`], without a fraction of zero, and with whole hours, and with the seconds of a few minutes:
 /// `1 s`, `150 s`, `2 h`.
-pub(crate) fn round_span(ms: u64) -> String {
+pub fn round_span(ms: u64) -> String {
     match ms {
         ..10_000 if (ms + 50) % 1_000 < 100 => format!("{} s", (ms + 50) / 1_000),
         120_000..600_000 if ms % 60_000 >= 1_000 => format!("{} s", ms / 1_000),

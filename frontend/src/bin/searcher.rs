@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use js_sys::Reflect;
+use js_sys::{ArrayBuffer, Reflect, WebAssembly};
 use model_checker::report::{Replayable, Report, SearchRequest, advance, explorer};
 use model_checker::{ModelChoice, challenge};
 use script::search::{Search, Status};
@@ -51,7 +51,7 @@ fn main() {
 fn search<M: Replayable>(scope: &DedicatedWorkerGlobalScope, model: M, invariant: Option<&str>) {
     let mut explorer = explorer(model, invariant);
     report_until_over(scope, || {
-        let report = advance(&mut explorer, &model, BATCH_SIZE);
+        let report = advance(&mut explorer, &model, BATCH_SIZE).with_memory(heap_bytes());
         (!matches!(report, Report::Searching(_)), report)
     });
 }
@@ -89,6 +89,12 @@ fn post(scope: &DedicatedWorkerGlobalScope, message: &impl Serialize) {
     let text = serde_json::to_string(message).unwrap_or_default();
     // Fails only for values that cannot be cloned; a string can.
     let _ = scope.post_message(&text.into());
+}
+
+/// Wasm memory never shrinks, but each search has a new Web Worker.
+fn heap_bytes() -> usize {
+    let memory: WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
+    memory.buffer().unchecked_into::<ArrayBuffer>().byte_length() as usize
 }
 
 /// The Web Worker's monotonic clock in milliseconds. Only differences are meaningful.

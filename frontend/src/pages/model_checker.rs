@@ -17,7 +17,7 @@ use leptos::prelude::*;
 use model_checker::explorer::Progress;
 use model_checker::lease::model::LeaseModel;
 use model_checker::nonblocking::NonblockingModel;
-use model_checker::report::{Counterexample, STATES_MAX, SearchRequest};
+use model_checker::report::{Counterexample, SearchRequest};
 use model_checker::{ModelChoice, Report, TransferModel};
 use serde::{Deserialize, Serialize};
 
@@ -363,8 +363,7 @@ fn result(search: Search) -> AnyView {
             <h2 class="serif">"Search incomplete"</h2>
             <p>
                 "The search stopped at " {thousands(progress.n_states)} " states"
-                {(progress.n_states >= STATES_MAX)
-                    .then_some(", the limit for a search in the browser")}
+                {progress.is_out_of_memory().then_some(", which used up its memory budget")}
                 ". No schedule of fewer than " {progress.depth} " steps violates " {target.clone()}
                 ". Longer schedules were not all checked. Allow fewer faults so that the search \
                  can finish."
@@ -392,7 +391,6 @@ fn redundant_rules_off(search: Search) -> Option<String> {
 }
 
 fn progress_view(search: Search, progress: Progress) -> AnyView {
-    let percent = progress.n_states as f64 / STATES_MAX as f64 * 100.0;
     view! {
         <h2 class="serif">
             <Icon name="search" />
@@ -402,7 +400,7 @@ fn progress_view(search: Search, progress: Progress) -> AnyView {
             <b>{thousands(progress.n_states)}</b> " states · " {progress.depth} " steps deep · "
             {thousands(progress.n_waiting)} " queued"
         </p>
-        <i class="break-bar" aria-hidden="true"><i style:width=format!("{percent:.1}%")></i></i>
+        <i class="break-bar" aria-hidden="true"><i style:width=format!("{}%", progress.memory_percent)></i></i>
         <p class="soft small">{format!("{:.1} s", search.elapsed_ms.get() / 1_000.0)}</p>
     }
     .into_any()

@@ -2,6 +2,7 @@
 
 use core::fmt::Display;
 use core::hash::Hash;
+pub(super) use protocol::provider::dollars;
 
 use super::{Actor, Choice};
 use crate::replay::Replay;
@@ -104,11 +105,6 @@ pub(super) type Fix<G> = (&'static str, fn(&mut G));
 /// Formats a budget: `0 of 1 left`.
 pub(super) fn budget_note(n_left: u8, n_total: u8) -> String {
     format!("{n_left} of {n_total} left")
-}
-
-/// Formats an amount: `$30`, `-$30`.
-pub(super) fn dollars(amount: i64) -> String {
-    format!("{}${}", if amount < 0 { "-" } else { "" }, amount.unsigned_abs())
 }
 
 /// Formats the size of a model and its nonzero budgets: `2 clients, with up to 1 lease expiry`. Each

@@ -172,7 +172,7 @@ impl Simulation {
                 ]
             }
             Action::Fail(in_flight, true) => {
-                let InFlight::To(txn, account, message) = in_flight else { return Vec::new() };
+                let InFlight::To(_, account, _) = in_flight else { return Vec::new() };
                 let mut lines = vec![
                     format!("crash {} at after_persist", name(*account)),
                     format!("deliver {}", self.selector(in_flight)),
@@ -180,7 +180,7 @@ impl Simulation {
                 // A Durable Object's response survives the crash, but the model loses it.
                 let mut after = self.clone();
                 after.take(in_flight);
-                for response in after.state.responses_to(*txn, *account, message) {
+                for response in after.state.responses_to(model, *account, in_flight) {
                     after.held.push(response.clone());
                     lines.push(format!("drop waiting {}", after.selector(&response)));
                 }

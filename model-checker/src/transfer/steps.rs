@@ -1,13 +1,14 @@
 //! The transitions of the two-phase commit model.
 
 use protocol::machine::Machine as _;
-use protocol::transaction::account::AccountInput;
-use protocol::transaction::coordinator::{Phase, TxnInput};
+use protocol::transaction::coordinator::Phase;
 
+use super::nodes::{CoordinatorInput, ParticipantInput};
+use super::system::{Responses, TransferState};
+use super::tables::Tables;
+use super::{Action, ClientRequest, ExtraRequest, InFlight, TransferModel};
 use crate::model::Model;
 use crate::property::TransferProperty;
-use crate::transfer::system::TransferState;
-use crate::transfer::{self, Action, ClientRequest, ExtraRequest, InFlight, TransferModel, name};
 
 impl Model for TransferModel {
     type State = TransferState;
@@ -34,7 +35,13 @@ impl Model for TransferModel {
 impl TransferModel {
     /// Returns the initial state.
     pub fn start(&self) -> TransferState {
-        TransferState::new(self)
+        TransferState::new(self, Tables::new())
+    }
+
+    /// The same state, whose successors run a state machine in every step. A search from it checks
+    /// that reusing the steps' results changes nothing.
+    pub fn start_without_tables(&self) -> TransferState {
+        TransferState::new(self, Tables::default())
     }
 
     /// Returns the enabled actions in a deterministic order.
@@ -104,26 +111,30 @@ impl TransferModel {
                         state.consume_extra_request()
                     }
                 }
-                state.step_coordinator(
-                    u8::from(*request == ClientRequest::Second),
-                    TxnInput::Run(self.run(*request)),
-                );
+                let txn = u8::from(*request == ClientRequest::Second);
+                state.step_coordinator(self, txn, CoordinatorInput::Run(*request));
             }
             Action::Deliver(in_flight) => {
-                state.take(in_flight)?;
-                state.deliver(in_flight);
+                let message = state.take(in_flight)?;
+                match in_flight {
+                    InFlight::To(_, account, _) => {
+                        let input = ParticipantInput::Message(message);
+                        state.step_account(self, *account, input, Responses::Sent);
+                    }
+                    InFlight::From(txn, ..) => {
+                        state.step_coordinator(self, *txn, CoordinatorInput::Message(message));
+                    }
+                }
             }
             Action::Fail(in_flight, has_arrived) => {
                 state.remaining_mut().failures -= 1;
-                state.take(in_flight)?;
-                let InFlight::To(txn, account, message) = in_flight else { return None };
+                let message = state.take(in_flight)?;
+                let InFlight::To(txn, account, _) = in_flight else { return None };
                 if *has_arrived {
-                    // The response is lost when the call fails.
-                    let input = AccountInput::Received(transfer::txn(*txn), message.clone());
-                    state.step_account(*account, input);
+                    let input = ParticipantInput::Message(message.clone());
+                    state.step_account(self, *account, input, Responses::Lost);
                 }
-                let input = TxnInput::Undelivered(name(*account), message.clone());
-                state.step_coordinator(*txn, input);
+                state.step_coordinator(self, *txn, CoordinatorInput::Message(message));
             }
             Action::Lose(in_flight) => {
                 state.remaining_mut().losses -= 1;
@@ -131,32 +142,33 @@ impl TransferModel {
             }
             Action::Duplicate(in_flight) => {
                 state.remaining_mut().duplicates -= 1;
-                state.enqueue(in_flight.clone());
+                let message = state.take(in_flight)?;
+                state.enqueue(message.clone());
+                state.enqueue(message);
             }
             Action::FireAlarm(txn) => {
                 state.remaining_mut().alarms -= 1;
-                state.step_coordinator(*txn, TxnInput::Recover);
+                state.step_coordinator(self, *txn, CoordinatorInput::Alarm);
             }
             Action::Inquire(account) => {
                 state.remaining_mut().inquiries -= 1;
-                let sent = state.step_account(*account, AccountInput::InquireNow);
-                sent.into_iter().for_each(|in_flight| state.enqueue(in_flight));
+                state.step_account(self, *account, ParticipantInput::Inquire, Responses::Sent);
             }
-            Action::Complete(txn) => state.finish_deferred_step(*txn),
+            Action::Complete(txn) => state.step_coordinator(self, *txn, CoordinatorInput::Complete),
             Action::Crash(txn) => {
                 state.remaining_mut().crashes -= 1;
-                state.crash(*txn, self.rules);
+                state.step_coordinator(self, *txn, CoordinatorInput::Crash);
             }
             Action::LoseLog(txn) => {
                 state.remaining_mut().storage_losses -= 1;
-                state.lose_log(*txn, self.rules);
+                state.step_coordinator(self, *txn, CoordinatorInput::LoseLog);
             }
             Action::LoseAccount(account) => {
                 state.remaining_mut().storage_losses -= 1;
-                state.lose_account(*account, self.rules);
+                state.lose_account(self, *account);
             }
         }
-        state.check_properties();
+        state.check_properties(self);
         Some(state)
     }
 }

@@ -1,36 +1,34 @@
 //! The state of the two-phase commit model, and the checks of its properties.
 
-use protocol::ids::{NodeId, ObjectKind};
-use protocol::machine::{Effect, Effects, Machine};
-use protocol::trace::TraceKind;
-use protocol::transaction::account::{Account, AccountInput, AccountRecord, HoldState};
-use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput, TxnLeg, TxnReply};
-use protocol::transaction::message::Message;
-use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
+use protocol::machine::Machine as _;
+use protocol::transaction::Decision;
+use protocol::transaction::account::{Account, AccountRecord, HoldState};
+use protocol::transaction::coordinator::{Phase, TxnCoordinator};
 
+use super::nodes::{AccountNode, CoordinatorInput, CoordinatorNode, ParticipantInput};
+use super::tables::Tables;
 use crate::hashed_arc::HashedArc;
 use crate::model::Property as _;
 use crate::property::TransferProperty;
 use crate::transfer::{
-    ACCOUNTS, ACCOUNTS_MAX, ExtraRequest, InFlight, TRANSACTIONS, TransferBounds, TransferModel,
-    name, txn,
+    ACCOUNTS, ExtraRequest, InFlight, TRANSACTIONS, TransferBounds, TransferModel,
 };
 
-/// The global state of the two-phase commit model. Nodes that a step did not change are shared with
-/// the previous state.
+const IN_MODEL: &str = "an action names only the model's nodes";
+
+/// The global state of the two-phase commit model. It shares its nodes and messages with other states.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TransferState {
-    nodes: Vec<HashedArc<CoordinatorNode>>,
-    accounts: Vec<HashedArc<Account>>,
-    network: Vec<InFlight>,
+    // Arrays, so that a clone allocates only the network.
+    nodes: [Option<HashedArc<CoordinatorNode>>; TRANSACTIONS.len()],
+    accounts: [Option<HashedArc<AccountNode>>; ACCOUNTS.len()],
+    /// Sorted.
+    network: Vec<HashedArc<InFlight>>,
     remaining: TransferBounds,
     /// Whether the extra request has yet to be sent.
     has_extra_request: bool,
-    /// The sum of the opening balances.
-    initial_total: i64,
-    /// The indexes of the accounts that have lost their storage.
-    lost_accounts: Vec<u8>,
     property_bits: u32,
+    tables: Tables,
 }
 
 /// An account's balance and its state for each transaction.
@@ -41,55 +39,37 @@ pub(crate) struct AccountSummary {
     pub(crate) holds: Vec<(&'static str, HoldState)>,
 }
 
-/// A coordinator, with the history variables used to check the properties.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct CoordinatorNode {
-    coordinator: TxnCoordinator,
-    /// The pending second halves of non-atomic steps.
-    deferred: Vec<TxnInput>,
-    /// Clients that await a response: the wait key and the legs that each requested.
-    waiting: Vec<(u64, Legs)>,
-    /// The last decision that the coordinator recorded.
-    decision: Option<Decision>,
-    /// The last outcome that a client received.
-    outcome: Option<Decision>,
-    n_responses: u8,
-    has_crashed: bool,
-    /// After a log loss, only an operator can resolve in-doubt participants.
-    has_lost_log: bool,
+/// What becomes of the messages that an account sends in a step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Responses {
+    Sent,
+    Lost,
 }
 
 impl TransferState {
-    pub(crate) fn new(model: &TransferModel) -> Self {
+    pub(crate) fn new(model: &TransferModel, tables: Tables) -> Self {
         let account = |index| {
             let balance = Some(model.balance(index));
             let record = AccountRecord { balance, ..AccountRecord::default() };
-            HashedArc::new(Account::restore(Some(record), model.rules))
+            HashedArc::new(AccountNode::new(
+                index,
+                Account::restore(Some(record), model.rules),
+                false,
+            ))
         };
-        let node = |_| {
-            HashedArc::new(CoordinatorNode {
-                coordinator: TxnCoordinator::restore(None, model.rules),
-                deferred: Vec::new(),
-                waiting: Vec::new(),
-                decision: None,
-                outcome: None,
-                n_responses: 0,
-                has_crashed: false,
-                has_lost_log: false,
-            })
-        };
+        let mut nodes = (0..model.n_transactions()).map(|it| CoordinatorNode::new(it, model.rules));
+        let mut accounts = (0..model.n_accounts).map(account);
         Self {
-            nodes: (0..model.n_transactions()).map(node).collect(),
-            accounts: (0..model.n_accounts).map(account).collect(),
+            nodes: TRANSACTIONS.map(|_| nodes.next().map(HashedArc::new)),
+            accounts: ACCOUNTS.map(|_| accounts.next()),
             network: Vec::new(),
             remaining: model.bounds,
             has_extra_request: matches!(
                 model.extra_request,
                 ExtraRequest::OtherLegs | ExtraRequest::SecondTransfer
             ),
-            initial_total: (0..model.n_accounts).map(|index| model.balance(index)).sum(),
-            lost_accounts: Vec::new(),
             property_bits: 0,
+            tables,
         }
     }
 
@@ -106,8 +86,8 @@ impl TransferState {
     }
 
     /// The messages in flight, sorted.
-    pub fn network(&self) -> &[InFlight] {
-        &self.network
+    pub fn network(&self) -> impl Iterator<Item = &InFlight> {
+        self.network.iter().map(|in_flight| &**in_flight)
     }
 
     /// Whether this transaction's coordinator is between the two writes of a step.
@@ -128,34 +108,32 @@ impl TransferState {
     }
 
     pub(crate) fn account(&self, index: u8) -> &Account {
-        &self.accounts[usize::from(index)]
+        &self.account_node(index).account
     }
 
     pub(crate) fn phases_and_epochs(&self) -> Vec<(Phase, u64)> {
-        let records = self.nodes.iter().map(|node| node.coordinator.record());
+        let records = self.nodes.iter().flatten().map(|node| node.coordinator.record());
         records.map(|record| (record.phase, record.fence)).collect()
     }
 
     pub(crate) fn account_summaries(&self) -> impl Iterator<Item = AccountSummary> {
-        ACCOUNTS.into_iter().zip(&self.accounts).map(|(name, account)| {
-            let holds = (0_u8..).zip(TRANSACTIONS).filter_map(|(index, txn_name)| {
-                let hold = account.record().holds.get(&txn(index))?;
-                Some((txn_name, hold.state))
-            });
-            let balance = account.record().balance;
-            AccountSummary { account: name, balance, holds: holds.collect() }
+        ACCOUNTS.into_iter().zip(self.accounts.iter().flatten()).map(|(account, node)| {
+            let holds = TRANSACTIONS.into_iter().zip(node.holds);
+            let holds = holds.filter_map(|(txn, hold)| Some((txn, hold?))).collect();
+            AccountSummary { account, balance: node.account.record().balance, holds }
         })
     }
 
-    /// Returns the responses that the account would send to `message`, without changing the state.
+    /// Returns the responses that the account would send to a message, without changing the state.
     pub(crate) fn responses_to(
         &self,
-        txn_index: u8,
+        model: &TransferModel,
         account: u8,
-        message: &Message,
+        in_flight: &InFlight,
     ) -> Vec<InFlight> {
-        let input = AccountInput::Received(txn(txn_index), message.clone());
-        self.clone().step_account(account, input)
+        let input = ParticipantInput::Message(HashedArc::new(in_flight.clone()));
+        let sent = self.account_node(account).step(model.rules, &input).sent;
+        sent.iter().map(|response| (**response).clone()).collect()
     }
 
     // ---- Transitions -------------------------------------------------------------------
@@ -173,132 +151,53 @@ impl TransferState {
         self.has_extra_request = false;
     }
 
-    pub(crate) fn enqueue(&mut self, in_flight: InFlight) {
-        let index = self.network.partition_point(|other| *other < in_flight);
+    pub(crate) fn enqueue(&mut self, in_flight: HashedArc<InFlight>) {
+        let index = self.network.partition_point(|other| **other < *in_flight);
         self.network.insert(index, in_flight);
     }
 
-    pub(crate) fn take(&mut self, in_flight: &InFlight) -> Option<()> {
-        let index = self.network.iter().position(|other| other == in_flight)?;
-        self.network.remove(index);
-        Some(())
+    pub(crate) fn take(&mut self, in_flight: &InFlight) -> Option<HashedArc<InFlight>> {
+        let index = self.network().position(|other| other == in_flight)?;
+        Some(self.network.remove(index))
     }
 
-    pub(crate) fn deliver(&mut self, in_flight: &InFlight) {
-        match in_flight {
-            InFlight::To(index, account, message) => {
-                let input = AccountInput::Received(txn(*index), message.clone());
-                let sent = self.step_account(*account, input);
-                sent.into_iter().for_each(|in_flight| self.enqueue(in_flight));
-            }
-            InFlight::From(index, account, message) => {
-                self.step_coordinator(*index, TxnInput::Received(name(*account), message.clone()));
-            }
+    /// Erases an account's storage, and with it the outbox.
+    pub(crate) fn lose_account(&mut self, model: &TransferModel, account: u8) {
+        self.network.retain(|it| !matches!(**it, InFlight::From(_, from, _) if from == account));
+        self.step_account(model, account, ParticipantInput::LoseStorage, Responses::Lost);
+    }
+
+    pub(crate) fn step_account(
+        &mut self,
+        model: &TransferModel,
+        account: u8,
+        input: ParticipantInput,
+        responses: Responses,
+    ) {
+        let node = &mut self.accounts[usize::from(account)];
+        let step = self.tables.account_step(model, node.take().expect(IN_MODEL), input);
+        *node = Some(step.node.clone());
+        if responses == Responses::Sent {
+            step.sent.iter().for_each(|in_flight| self.enqueue(in_flight.clone()));
         }
     }
 
-    pub(crate) fn finish_deferred_step(&mut self, txn: u8) {
-        let input = self.node_mut(txn).deferred.remove(0);
-        self.step_coordinator(txn, input);
-    }
-
-    pub(crate) fn crash(&mut self, txn: u8, rules: TwoPhaseRules) {
-        let node = self.node_mut(txn);
-        let record = node.coordinator.record().clone();
-        node.coordinator = TxnCoordinator::restore(Some(record), rules);
-        node.deferred.clear();
-        node.waiting.clear();
-        node.has_crashed = true;
-    }
-
-    /// Erases the coordinator's log, and with it the outbox.
-    pub(crate) fn lose_log(&mut self, txn: u8, rules: TwoPhaseRules) {
-        self.crash(txn, rules);
-        self.network
-            .retain(|in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn));
-        let record = TxnCoordinator::after_loss(rules, 1);
-        let node = self.node_mut(txn);
-        node.coordinator = TxnCoordinator::restore(Some(record), rules);
-        node.has_lost_log = true;
-    }
-
-    pub(crate) fn lose_account(&mut self, account: u8, rules: TwoPhaseRules) {
-        self.network.retain(
-            |in_flight| !matches!(in_flight, InFlight::From(_, index, _) if *index == account),
-        );
-        let record = Account::after_loss(rules, 1);
-        self.accounts[usize::from(account)] = HashedArc::new(Account::restore(Some(record), rules));
-        self.lost_accounts.push(account);
-    }
-
-    /// The accounts that have not lost their storage.
-    fn intact_accounts(&self) -> impl Iterator<Item = &HashedArc<Account>> {
-        let is_intact =
-            |(index, _): &(u8, &HashedArc<Account>)| !self.lost_accounts.contains(index);
-        (0..).zip(&self.accounts).filter(is_intact).map(|(_, account)| account)
-    }
-
-    /// Applies `input` to an account and returns the messages that it sends.
-    pub(crate) fn step_account(&mut self, account: u8, input: AccountInput) -> Vec<InFlight> {
-        let mut effects = Effects::<Account>::new();
-        self.accounts[usize::from(account)].make_mut().step(0, input, &mut effects);
-        let sent = effects.into_iter().filter_map(|effect| match effect {
-            Effect::Send { to: NodeId::Object(ObjectKind::Transaction, to), message } => {
-                let index = TRANSACTIONS.iter().position(|name| *name == to.as_str());
-                let index = index.expect("an account knows no other transaction");
-                Some(InFlight::From(index as u8, account, message))
-            }
-            _ => None,
-        });
-        sent.collect()
-    }
-
-    pub(crate) fn step_coordinator(&mut self, txn: u8, input: TxnInput) {
-        let requested_legs =
-            if let TxnInput::Run(run) = &input { Some(run.legs.clone()) } else { None };
-        let mut effects = Effects::<TxnCoordinator>::new();
-        self.node_mut(txn).coordinator.step(0, input, &mut effects);
-        let mut has_responded = false;
-        for effect in effects {
-            match effect {
-                Effect::Persist(_) => {
-                    assert!(!has_responded, "it persists before it tells anybody")
-                }
-                Effect::Reply(reply) => {
-                    has_responded = true;
-                    self.check_response(txn, &reply, requested_legs.as_ref());
-                }
-                Effect::Archive { .. } => {}
-                Effect::Withdraw => self.network.retain(
-                    |in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn),
-                ),
-                Effect::Await(key) => {
-                    let legs = requested_legs.clone().expect("a reply follows a client request");
-                    self.node_mut(txn).waiting.push((key, legs));
-                }
-                Effect::Answer(key, reply) => {
-                    has_responded = true;
-                    let waiting = std::mem::take(&mut self.node_mut(txn).waiting);
-                    let (answered, others) =
-                        waiting.into_iter().partition(|waiter| waiter.0 == key);
-                    self.node_mut(txn).waiting = others;
-                    let answered: Vec<(u64, Legs)> = answered;
-                    answered
-                        .iter()
-                        .for_each(|(_, legs)| self.check_response(txn, &reply, Some(legs)));
-                }
-                Effect::Log(kind, _) => self.check_event(txn, &kind),
-                Effect::Defer(input) | Effect::DeferFor(_, input) => {
-                    self.node_mut(txn).deferred.push(input);
-                }
-                Effect::Send { to, message } => {
-                    let NodeId::Object(_, to) = to else { continue };
-                    let index = (0..ACCOUNTS_MAX).find(|index| name(*index) == to);
-                    let index = index.expect("a leg names one of the accounts");
-                    self.enqueue(InFlight::To(txn, index, message));
-                }
-            }
+    pub(crate) fn step_coordinator(
+        &mut self,
+        model: &TransferModel,
+        txn: u8,
+        input: CoordinatorInput,
+    ) {
+        let node = &mut self.nodes[usize::from(txn)];
+        let step = self.tables.coordinator_step(model, node.take().expect(IN_MODEL), input);
+        *node = Some(step.node.clone());
+        if step.empties_outbox {
+            self.network.retain(|it| !matches!(**it, InFlight::To(from, ..) if from == txn));
         }
+        step.sent.iter().for_each(|in_flight| self.enqueue(in_flight.clone()));
+        self.property_bits |= step.property_bits;
+        let is_invalid = step.commits && !self.intact_accounts().all(|it| it.has_voted_yes(txn));
+        self.flag_if(is_invalid, TransferProperty::Validity);
     }
 
     // ---- Property checks ---------------------------------------------------------------
@@ -309,95 +208,31 @@ impl TransferState {
         }
     }
 
-    fn check_response(&mut self, txn: u8, reply: &TxnReply, requested_legs: Option<&Legs>) {
-        let outcome = match reply {
-            TxnReply::Committed { .. } => Decision::Commit,
-            TxnReply::Aborted { .. } => Decision::Abort,
-            _ => return,
-        };
-        let record = self.node(txn).coordinator.record();
-        let recorded = record.phase.decision();
-        let matches_request = requested_legs.is_none_or(|legs| {
-            let same = |(leg, stored): (&Leg, &TxnLeg)| {
-                (&leg.account, leg.delta.get()) == (&stored.account, stored.delta)
-            };
-            legs.as_slice().len() == record.legs.len()
-                && legs.as_slice().iter().zip(&record.legs).all(same)
-        });
-        let before = self.node(txn).outcome;
-        self.flag_if(recorded != Some(outcome), TransferProperty::ResponseMatchesDecision);
-        self.flag_if(
-            before.is_some_and(|previous| previous != outcome),
-            TransferProperty::ConsistentResponses,
-        );
-        self.flag_if(
-            outcome == Decision::Commit && !matches_request,
-            TransferProperty::ResultMatchesRequest,
-        );
-        let node = self.node_mut(txn);
-        node.outcome = Some(outcome);
-        node.n_responses += 1;
-        let is_second = node.n_responses == 2;
-        self.flag_if(is_second, TransferProperty::TwoResponses);
-    }
-
-    fn check_event(&mut self, index: u8, event: &TraceKind) {
-        match event {
-            TraceKind::DecisionRecorded { decision, .. }
-            | TraceKind::TransactionDone { decision } => {
-                let holds = |account: &HashedArc<Account>| {
-                    let hold = account.record().holds.get(&txn(index));
-                    // A tombstone has no amount. A participant that aborted after it voted yes
-                    // violates agreement instead.
-                    hold.is_some_and(|hold| hold.state != HoldState::Aborted || hold.delta != 0)
-                };
-                let all_hold = self.intact_accounts().all(holds);
-                self.flag_if(
-                    *decision == Decision::Commit && !all_hold,
-                    TransferProperty::Validity,
-                );
-                let before = self.node(index).decision;
-                self.flag_if(
-                    before.is_some_and(|before| before != *decision),
-                    TransferProperty::Stability,
-                );
-                self.node_mut(index).decision = Some(*decision);
-            }
-            TraceKind::VoteIgnored { .. } => self.flag_if(true, TransferProperty::LateVote),
-            _ => {}
-        }
-    }
-
     /// Checks the properties that depend only on the current state.
-    pub(crate) fn check_properties(&mut self) {
-        for index in 0..self.nodes.len() {
-            self.check_transaction(index as u8);
+    pub(crate) fn check_properties(&mut self, model: &TransferModel) {
+        for index in 0..model.n_transactions() {
+            self.check_transaction(index);
         }
-        let records = || self.accounts.iter().map(|account| account.record());
-        let is_overdrawn =
-            records().any(|record| record.balance.is_some_and(|balance| balance < 0));
-        let total: i64 = records().filter_map(|record| record.balance).sum();
+        let accounts = || self.accounts.iter().flatten();
+        let balances = || accounts().filter_map(|node| node.account.record().balance);
+        let is_overdrawn = balances().any(|balance| balance < 0);
         // Balances are final once no transaction is preparing, no participant is in doubt and no
-        // message to a participant is in flight.
-        let is_decided = |node: &HashedArc<CoordinatorNode>| node.phase() != Phase::Preparing;
-        let in_doubt = records().any(|record| record.in_doubt().next().is_some());
-        let is_delivered =
-            !self.network.iter().any(|in_flight| matches!(in_flight, InFlight::To(..)));
-        let is_settled = self.nodes.iter().all(is_decided) && !in_doubt && is_delivered;
-        // Money lost with an account's storage is not a violation.
-        let is_unbalanced =
-            is_settled && total != self.initial_total && self.lost_accounts.is_empty();
+        // message to a participant is in flight. Money lost with an account's storage is no violation.
+        let is_settled = self.nodes.iter().flatten().all(|node| node.phase() != Phase::Preparing)
+            && !self.network().any(|in_flight| matches!(in_flight, InFlight::To(..)))
+            && accounts().all(|node| {
+                !node.has_lost_storage && node.account.record().in_doubt().next().is_none()
+            });
+        let opening = (0..model.n_accounts).map(|index| model.balance(index));
+        let is_unbalanced = is_settled && balances().sum::<i64>() != opening.sum::<i64>();
         self.flag_if(is_overdrawn, TransferProperty::NoOverdraft);
         self.flag_if(is_unbalanced, TransferProperty::MoneyConserved);
     }
 
     fn check_transaction(&mut self, index: u8) {
-        let state = |account: &HashedArc<Account>| {
-            account.record().holds.get(&txn(index)).map(|hold| hold.state)
-        };
-        let holds: Vec<_> = self.intact_accounts().map(state).collect();
-        let any = |state: HoldState| holds.contains(&Some(state));
-        let all = |state: HoldState| holds.iter().all(|hold| *hold == Some(state));
+        let holds = || self.intact_accounts().map(|node| node.holds[usize::from(index)]);
+        let any = |state: HoldState| holds().any(|hold| hold == Some(state));
+        let all = |state: HoldState| holds().all(|hold| hold == Some(state));
         let node = self.node(index);
         let (phase, decision) = (node.phase(), node.decision);
         let (has_crashed, has_lost_log) = (node.has_crashed, node.has_lost_log);
@@ -424,16 +259,15 @@ impl TransferState {
     }
 
     fn node(&self, txn: u8) -> &CoordinatorNode {
-        &self.nodes[usize::from(txn)]
+        self.nodes[usize::from(txn)].as_ref().expect(IN_MODEL)
     }
 
-    fn node_mut(&mut self, txn: u8) -> &mut CoordinatorNode {
-        self.nodes[usize::from(txn)].make_mut()
+    fn account_node(&self, index: u8) -> &AccountNode {
+        self.accounts[usize::from(index)].as_ref().expect(IN_MODEL)
     }
-}
 
-impl CoordinatorNode {
-    fn phase(&self) -> Phase {
-        self.coordinator.record().phase
+    /// The accounts that have not lost their storage.
+    fn intact_accounts(&self) -> impl Iterator<Item = &HashedArc<AccountNode>> {
+        self.accounts.iter().flatten().filter(|node| !node.has_lost_storage)
     }
 }

@@ -10,6 +10,7 @@ mod checker;
 mod draw;
 mod fence;
 mod lease;
+mod peer;
 mod replay;
 mod shard;
 mod nonblocking;

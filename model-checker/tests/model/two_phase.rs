@@ -28,23 +28,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::checker::{explore, print_on_failure, shortest_counterexample};
+use crate::checker::{explore, explore_with_stateright, print_on_failure, shortest_counterexample};
 use model_checker::Property as _;
-use model_checker::{ExtraRequest, TransferBounds, TransferModel, TransferProperty};
+use model_checker::{Explorer, ExtraRequest, TransferBounds, TransferModel, TransferProperty};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
 
 /// The repaired rules with two client requests, one crash, one alarm and one failed call.
 fn repaired(n_accounts: u8) -> TransferModel {
-    let bounds =
-        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
-    TransferModel {
-        rules: TwoPhaseRules::repaired(),
-        n_accounts,
-        votes_no: false,
-        extra_request: ExtraRequest::Nothing,
-        bounds,
-    }
+    TransferModel { n_accounts, ..TransferModel::default() }
 }
 
 /// Allows one request and no failed calls, which keeps the state space small with other faults.
@@ -343,4 +335,36 @@ fn published_rules_violate_most_invariants() {
         the coordinator crashes
     ",
     );
+}
+
+#[test]
+fn reusing_the_results_of_steps_changes_no_state() {
+    let faults = TransferBounds { runs: 1, alarms: 1, ..TransferBounds::default() };
+    for (rules, extra_request, bounds) in [
+        (
+            TwoPhaseRules::repaired(),
+            ExtraRequest::OtherLegs,
+            TransferBounds { crashes: 1, ..faults },
+        ),
+        (
+            TwoPhaseRules::published(),
+            ExtraRequest::Nothing,
+            TransferBounds { failures: 1, ..faults },
+        ),
+        (
+            TwoPhaseRules::repaired(),
+            ExtraRequest::Nothing,
+            TransferBounds { storage_losses: 1, inquiries: 1, ..faults },
+        ),
+        (
+            TwoPhaseRules::repaired(),
+            ExtraRequest::SecondTransfer,
+            TransferBounds { alarms: 0, ..faults },
+        ),
+    ] {
+        let model = TransferModel { rules, extra_request, bounds, ..TransferModel::default() };
+        let (found, n_states) = Explorer::new(model).exhaust();
+        let plain = explore_with_stateright(model, model.start_without_tables());
+        assert_eq!((found.into_iter().collect(), n_states), plain, "{model:?}");
+    }
 }

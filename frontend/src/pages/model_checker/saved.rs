@@ -78,12 +78,13 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::pages::model_checker::transfer_form::default_model;
 
     #[test]
     fn a_result_of_release_0_2_keeps_its_cause() {
-        let request =
-            SearchRequest { plan: ModelChoice::Transfer(default_model()), invariant: None };
+        let request = SearchRequest {
+            plan: ModelChoice::Transfer(model_checker::TransferModel::default()),
+            invariant: None,
+        };
         let found = json!({
             "progress": Progress::default(), "claims": [], "meanings": [], "steps": [],
             "replay": null, "why_not": null,

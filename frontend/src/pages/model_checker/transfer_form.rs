@@ -47,19 +47,6 @@ const LIMITS: [Limit<TransferBounds>; 8] = [
     ("disks", "Storage losses", 1, |bounds| &mut bounds.storage_losses),
 ];
 
-/// Two clients and two participants, with one crash, one alarm and one failed call.
-pub(super) fn default_model() -> TransferModel {
-    let bounds =
-        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
-    TransferModel {
-        rules: TwoPhaseRules::repaired(),
-        n_accounts: 2,
-        votes_no: false,
-        extra_request: ExtraRequest::Nothing,
-        bounds,
-    }
-}
-
 /// The paper's rules. Its code awaits no external I/O between recording a decision and setting the
 /// alarm, so the runtime commits both atomically.
 fn published() -> TwoPhaseRules {
@@ -69,7 +56,7 @@ fn published() -> TwoPhaseRules {
 /// Reads the model from the URL. Missing or invalid parameters keep their defaults. Without any,
 /// one rule is disabled, so that a visitor's first search finds a bug.
 pub(super) fn from_url() -> TransferModel {
-    let mut model = default_model();
+    let mut model = TransferModel::default();
     let Some(query) = query::read(None) else { return model };
     model.rules.write_once_decision = query.to_string().length() > 0;
     if query.get("rules").as_deref() == Some("published") {
@@ -91,7 +78,7 @@ pub(super) fn from_url() -> TransferModel {
 
 /// Writes the settings that differ from the defaults to `query`.
 pub(super) fn write_query(model: &TransferModel, query: &web_sys::UrlSearchParams) {
-    let defaults = default_model();
+    let defaults = TransferModel::default();
     if model.rules == TwoPhaseRules::published() {
         query.set("rules", "published");
     } else if model.rules == published() {

@@ -1,7 +1,7 @@
 //! A page shows the violation of the model checker's counterexample, and offers the rule as its fix.
 
 use model_checker::lease::model::{LeaseBounds, LeaseModel, Workload};
-use model_checker::report::{Replayable, Report, STATES_MAX, advance, explorer};
+use model_checker::report::{Replayable, Report, advance, explorer};
 use model_checker::{ExtraRequest, TransferBounds, TransferModel};
 use protocol::fence::FenceRules;
 use protocol::ids::ObjectKind;
@@ -19,7 +19,7 @@ const OFF: RuleValue = RuleValue::Switch(false);
 
 /// Checks the page for the first counterexample of a model that lacks `rule`. Returns its headline.
 fn headline<M: Replayable>(model: M, kind: ObjectKind, rule: &str) -> String {
-    let Report::Broken(found) = advance(&mut explorer(model, None), &model, STATES_MAX) else {
+    let Report::Broken(found) = advance(&mut explorer(model, None), &model, usize::MAX) else {
         panic!("{rule} has no counterexample");
     };
     let text = found.replay.expect(rule).script;
