@@ -4,12 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { entries, watchLabs } from "./faults.mjs";
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 import { LAPTOP } from "./running-page.mjs";
 import {
   DEPOSIT,
   enterCommand,
   fillStorage,
+  fragmentOf,
   openExample,
   savedScenarios,
   selectFromMore,
@@ -249,3 +251,38 @@ test("a fault that is pressed during a step says that it is queued, and then run
     await caption(page, /crashes and stays down/);
     assert.equal(await notice.count(), 0);
   }));
+
+const LEASED = 'clients A\nlease l\nstep s "S"\nA acquire l ttl=30s\n';
+/** The coordinator resends COMMIT for as long as Bob is cut off. */
+const RESENDING = `clients App\naccount alice bob\ntransaction t\nstep s "S"
+App open alice balance=100\nApp open bob balance=100\nunreachable bob commit\nunreachable t inquire
+start App run t alice-30 bob+30\n`;
+
+for (const [name, script] of [
+  ["on real time", `${LEASED}wait 400h`],
+  ["with a watchdog", `time held\n${LEASED}A watchdog l\n${"wait 30s\n".repeat(60)}`],
+]) {
+  test(`a link to a long wait ${name} opens at its end`, () =>
+    browser.visit({}, async (page) => {
+      await page.goto(`/lab#${fragmentOf(`${script}\nnote "The wait is over"`)}`);
+      await page.getByRole("region", { name: "Diagram" }).getByText("The wait is over").first().waitFor();
+      await badge(page, "simulated");
+    }));
+}
+
+test("a simulation that takes long shows its progress and the editor, and can be canceled", () =>
+  browser.visit({}, async (page) => {
+    await page.goto(`/lab#${fragmentOf(`time held\n${LEASED}A watchdog l\n${"wait 10min\n".repeat(1_000)}`)}`);
+    await page.getByText(/Simulating… [\d,]+ events so far/).waitFor();
+    assert.ok(await page.getByTestId("script").isVisible());
+    await press(page, "Cancel");
+    await page.getByRole("alert").getByText("The run stopped. You canceled it.").waitFor();
+    assert.equal(await page.getByText("Simulating…").count(), 0);
+  }));
+
+test("alarms that never stop end a simulation at its limit", WEEKLY, () =>
+  browser.visit({}, async (page) => {
+    await page.goto(`/lab#${fragmentOf(`${RESENDING}wait 10000h`)}`);
+    await page.getByRole("alert").getByText("Alarms logged more than 20,000 events").waitFor({ timeout: 120_000 });
+  }),
+);

@@ -9,6 +9,8 @@ const { page } = shell?.dataset ?? {};
 
 /** Whether the program has drawn everything that it has to load first. */
 function isDrawn() {
+  // A long simulation shows its progress, and can be canceled.
+  if (document.querySelector("#shell ~ * [data-long-run]")) return true;
   const busy = document.querySelectorAll("#shell ~ [aria-busy=true], #shell ~ * [aria-busy=true]");
   return [...busy].every((one) => one.closest("[hidden]"));
 }

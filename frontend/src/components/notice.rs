@@ -1,7 +1,7 @@
 //! Banners for connection problems and lab errors, with a recovery action where one exists.
 
 use frontend_core::session::machine::Runtime;
-use frontend_core::wording::literal;
+use frontend_core::wording::{count, literal};
 use leptos::prelude::*;
 
 use super::access::access_code_button;
@@ -12,6 +12,7 @@ use crate::browser::focus::focus_in_place;
 use crate::browser::storage;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::client::lab_view::{LabError, LabView, Mode};
+use crate::client::live::fast_forward::long_run;
 use crate::client::retry;
 use crate::client::socket::ConnectionState;
 use crate::session::Session;
@@ -62,7 +63,12 @@ pub(crate) fn Notices(
     let error = move || {
         lab_view.lab_error.get().map(|error| error_notice(lab_view, error, on_retry, on_simulate))
     };
-    view! { <div class="notices">{connection_notice} {error} {move || is_queued.get().then(queued)}</div> }
+    let is_long = Memo::new(move |_| long_run().read().is_some());
+    let wait = move || match (is_long.get(), is_queued.get()) {
+        (true, _) => Some(simulating()),
+        (_, is_queued) => is_queued.then(queued),
+    };
+    view! { <div class="notices">{connection_notice} {error} {wait}</div> }
 }
 
 /// [`Notices`] for a page that runs a script.
@@ -97,6 +103,19 @@ fn queued() -> AnyView {
     view! {
         <div class="notice" data-kind="amber" role="status">
             <p><b>"Your action is queued."</b>" It runs when the current step has finished."</p>
+        </div>
+    }
+    .into_any()
+}
+
+fn simulating() -> AnyView {
+    let cancel = |()| long_run().update(|run| run.iter_mut().for_each(|it| it.is_canceled = true));
+    let n_events = || long_run().get().map(|run| count(run.n_events as usize, "event"));
+    view! {
+        <div class="notice" data-kind="amber" data-long-run="">
+            // The count changes too often for a screen reader, so it is outside the status.
+            <p><b role="status">"Simulating…"</b>" "{n_events}" so far."</p>
+            {action_button("Cancel", Callback::new(cancel))}
         </div>
     }
     .into_any()

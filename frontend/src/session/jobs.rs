@@ -145,7 +145,8 @@ impl Session {
             show();
         }
         driver.set_fast_forward(true);
-        let mut result = runner.ensure_set_up().await.map_err(|error| self.problem(0, error));
+        let set_up = driver.until_stopped(runner.ensure_set_up()).await;
+        let mut result = set_up.map_err(|error| self.problem(0, error));
         for step in 1..=n_steps {
             if result.is_ok() {
                 result =
@@ -220,7 +221,7 @@ impl Session {
                 }
                 Job::Action(id) => {
                     let work = Rc::clone(&self.shell.read_value().actions[id]);
-                    let result = work(&mut runner).await;
+                    let result = driver.until_stopped(work(&mut runner)).await;
                     end_job(driver).await?;
                     if self.is_recording() && *runner.script() != *self.script() {
                         self.shell.write_value().last_step_end =
@@ -253,7 +254,7 @@ impl Session {
         let step = runner.next_step().cloned();
         let question = step.as_ref().and_then(|step| step.prediction(runner.variant()));
         let expected = question.and_then(|question| self.expected_outcome(question));
-        let result = runner.run_step().await;
+        let result = driver.until_stopped(runner.run_step()).await;
         let mismatch = match &result {
             Ok(Some(report)) => step.as_ref().and_then(|step| {
                 divergence::mismatch(

@@ -43,6 +43,7 @@ pub(crate) mod watchdog;
 mod redlock;
 mod report;
 pub(crate) mod request;
+mod log;
 mod logging;
 
 use std::collections::BTreeMap;
@@ -64,6 +65,7 @@ pub use report::{CommandReport, RunError, StepReport};
 use delivery::HeldMessage;
 use flight::InFlightRequest;
 use held_time::HeldTime;
+use log::Log;
 use recording::Recording;
 use request::RequestContext;
 use ttl_scaling::TtlScaler;
@@ -89,7 +91,7 @@ pub struct Runner<D> {
     watchdogs: Vec<Watchdog>,
     /// The objects that have been given a delay since they were last healed.
     delayed_objects: Vec<NodeId>,
-    log: Vec<TraceEvent>,
+    log: Log,
     lab_seq: u64,
     /// The runner's own events that may not be logged yet. They piggyback on the next request.
     lab_events: Vec<TraceEvent>,
@@ -122,7 +124,7 @@ impl<D: Driver + 'static> Runner<D> {
             held: None,
             watchdogs: Watchdog::of_jobs(&script, variant),
             delayed_objects: Vec::new(),
-            log: Vec::new(),
+            log: Log::default(),
             lab_seq: now_ms * 1_000,
             lab_events: Vec::new(),
             next_step: 0,
@@ -184,7 +186,7 @@ impl<D: Driver + 'static> Runner<D> {
         runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.held = HeldTime::restore(log);
         runner.restore_watchdogs();
-        runner.log = log.to_vec();
+        runner.log.extend(log.iter().cloned());
         runner
     }
 

@@ -137,10 +137,18 @@ pub(crate) fn sandbox() -> String {
             "Rows in an exported diagram",
             count(constant("frontend/core/src/diagram/layout/grid.rs", "WHOLE_ROWS_MAX")),
         ),
+        (
+            "Events that the simulator's alarms log during one command",
+            count(constant("frontend/src/client/live/fast_forward.rs", "TIMER_EVENTS_MAX")),
+        ),
         ("Lines in a job", count(script::JOB_LINES_MAX as u64)),
         ("Clients in a search", count(script::search::CLIENTS_MAX as u64)),
         ("Objects in a search", count(script::search::OBJECTS_MAX as u64)),
         ("States in a search", count(script::search::STATES_MAX as u64)),
+        (
+            "Memory at which the model checker stops, in bytes",
+            count(constant("model-checker/src/report.rs", "MEMORY_BYTES_MAX")),
+        ),
         ("`wait until` a field, with no new events", duration(script::WAIT_FIELD_MAX_MS)),
     ])
 }

@@ -3,8 +3,7 @@
 //! It runs in real time and advances only on a call or a timer. In fast-forward mode the clock
 //! jumps to each next event, so a script reaches the same result without waiting.
 
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::cell::RefCell;
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::rc::{Rc, Weak};
@@ -22,6 +21,7 @@ use protocol::sim::Ticket;
 use protocol::trace::TraceEvent;
 use script::driver::Answer;
 
+use super::fast_forward::{FastForward, Next};
 use super::log::EventLog;
 use crate::browser::clock::Clock;
 use crate::client::api::ObjectStatus;
@@ -34,9 +34,6 @@ const LATENCY_MS: u64 = 24;
 const TIMER_MIN_MS: u64 = 15;
 /// A slower round trip means that the device is overloaded.
 pub(super) const NORMAL_RTT_MS: u64 = 2 * (LATENCY_MS + TIMER_MIN_MS);
-/// Limits on fast-forward, in simulated time and in ticks, so that a script cannot hang the page.
-const FAST_FORWARD_MAX_MS: u64 = 3 * 3_600_000;
-const FAST_FORWARD_MAX_TICKS: u32 = 5_000;
 
 /// The simulator's interface. Dynamic dispatch keeps the implementation in its own chunk.
 pub(crate) trait Simulator {
@@ -75,10 +72,9 @@ pub(crate) struct SimulatedLab {
     pub(super) traffic: Traffic,
     alarm: RefCell<Option<Timeout>>,
     advanced: Notify,
-    /// While fast-forwarding: the deadline and the remaining ticks.
-    fast_forward: Cell<Option<(u64, u32)>>,
-    /// The wake-up times of tasks that sleep during fast-forward.
-    wakes_ms: RefCell<BTreeSet<u64>>,
+    fast_forward: RefCell<Option<FastForward>>,
+    /// Notified between the slices of a fast-forward.
+    resumed: Notify,
     weak_self: Weak<Self>,
 }
 
@@ -95,8 +91,8 @@ impl SimulatedLab {
             traffic: Traffic::default(),
             alarm: RefCell::default(),
             advanced: Notify::default(),
-            fast_forward: Cell::new(None),
-            wakes_ms: RefCell::default(),
+            fast_forward: RefCell::default(),
+            resumed: Notify::default(),
             weak_self: weak_self.clone(),
         });
         lab.catch_up();
@@ -108,6 +104,7 @@ impl SimulatedLab {
         self.simulator.borrow_mut().advance_to(self.clock.now_ms());
         let result = work(&mut **self.simulator.borrow_mut());
         self.publish_and_schedule();
+        self.fast_forward.borrow().iter().for_each(|it| it.note_command(self.log.last_seq()));
         result
     }
 
@@ -142,45 +139,62 @@ impl SimulatedLab {
     }
 
     pub(super) fn set_fast_forward(&self, enabled: bool) {
-        self.fast_forward.set(
-            enabled.then(|| (self.clock.now_ms() + FAST_FORWARD_MAX_MS, FAST_FORWARD_MAX_TICKS)),
-        );
+        self.fast_forward.replace(enabled.then(|| FastForward::new(self.log.last_seq())));
     }
 
     pub(super) fn is_fast_forwarding(&self) -> bool {
-        self.fast_forward.get().is_some()
+        self.fast_forward.borrow().is_some()
     }
 
-    /// Jumps to the next event or wake-up. Returns `false` unless fast-forwarding.
+    /// Jumps to the next event or wake-up. Returns `false` if the tasks have to wait.
     pub(super) fn idle(&self) -> bool {
-        let Some((until_ms, n_ticks)) = self.fast_forward.get() else { return false };
-        let now_ms = self.clock.now_ms();
-        let due_ms = self.simulator.borrow().next_event_ms();
-        let next_ms = take_next_ms(&mut self.wakes_ms.borrow_mut(), due_ms);
-        match next_ms.filter(|next_ms| *next_ms <= until_ms && n_ticks > 0) {
-            Some(next_ms) => {
-                self.fast_forward.set(Some((until_ms, n_ticks - 1)));
-                self.clock.skip(next_ms.saturating_sub(now_ms));
+        let weak_self = self.weak_self.clone();
+        let resume = move || weak_self.upgrade().iter().for_each(|lab| lab.resume());
+        let next = self.fast_forward.borrow().as_ref().map(|it| {
+            it.next(self.simulator.borrow().next_event_ms(), self.log.last_seq(), resume)
+        });
+        match next {
+            None | Some(Next::Yield) => return false,
+            Some(Next::SkipTo(next_ms)) => {
+                self.clock.skip(next_ms.saturating_sub(self.clock.now_ms()));
                 self.catch_up();
             }
-            // Sleeping tasks are polled once more and switch to real timers.
-            None => self.fast_forward.set(None),
+            Some(Next::End) => self.set_fast_forward(false),
         }
         true
+    }
+
+    fn resume(&self) {
+        self.fast_forward.borrow().iter().for_each(|it| it.resume(self.log.last_seq()));
+        self.resumed.notify_waiters();
+        self.advanced.notify_waiters();
+    }
+
+    /// Completes with the reason if a fast-forward is canceled, or reaches its limit.
+    pub(super) async fn stopped(&self) -> String {
+        loop {
+            _ = self.resumed.notified().await;
+            let running = self.fast_forward.borrow();
+            if let Some(problem) = running.as_ref().and_then(|it| it.problem(self.log.last_seq())) {
+                return problem;
+            }
+        }
     }
 
     /// Sleeps by the lab's clock.
     pub(super) async fn sleep(&self, ms: u64) {
         let until_ms = self.clock.now_ms() + ms;
-        let mut timer = None::<TimeoutFuture>;
+        let (mut timer, mut resumed) = (None::<TimeoutFuture>, None);
         poll_fn(|context| {
             loop {
                 let left_ms = until_ms.saturating_sub(self.clock.now_ms());
                 if left_ms == 0 {
                     return Poll::Ready(());
                 }
-                if self.is_fast_forwarding() {
-                    self.wakes_ms.borrow_mut().insert(until_ms);
+                if let Some(fast_forward) = &*self.fast_forward.borrow() {
+                    fast_forward.wake_at(until_ms);
+                    // Subscribes the task to the next slice.
+                    _ = Pin::new(resumed.insert(self.resumed.notified())).poll(context);
                     return Poll::Pending;
                 }
                 let left_ms = i32::try_from(left_ms).unwrap_or(i32::MAX).unsigned_abs();
@@ -221,27 +235,5 @@ impl SimulatedLab {
             // Resolves immediately if the notifier is dropped.
             let _ = self.advanced.notified().await;
         }
-    }
-}
-
-/// The time of the earliest wake-up or event. Removes the wake-ups up to that time.
-///
-/// The clock keeps running during fast-forward, so a wake-up may already be in the past. It still
-/// comes first: its task has not run yet, and the next event may be a lease's expiry an hour away.
-fn take_next_ms(wakes_ms: &mut BTreeSet<u64>, due_ms: Option<u64>) -> Option<u64> {
-    let next_ms = [wakes_ms.first().copied(), due_ms].into_iter().flatten().min()?;
-    *wakes_ms = wakes_ms.split_off(&(next_ms + 1));
-    Some(next_ms)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn fast_forward_stops_at_every_wake_up_before_a_later_event() {
-        let (mut wakes_ms, expiry_ms) = (BTreeSet::from([24, 48]), Some(3_600_000));
-        let stops = [(); 3].map(|()| take_next_ms(&mut wakes_ms, expiry_ms));
-        assert_eq!(stops, [Some(24), Some(48), expiry_ms]);
     }
 }

@@ -1,10 +1,12 @@
 //! Creates a live lab, and notices when it fails. [`frontend_core::recovery`] says what follows.
 
+use std::future::pending;
 use std::pin::pin;
 
 use frontend_core::recovery::Failure;
 use futures_util::future::{Either, select};
 use protocol::rules::Preset;
+use script::runner::RunError;
 
 use super::LabDriver;
 use crate::client::api::{self, ApiError};
@@ -29,6 +31,25 @@ impl LabDriver {
             Either::Right((result, _)) => {
                 server.failure().map_or(result, |error| Err(error.into()))
             }
+        }
+    }
+
+    /// Runs part of a script, and drops it if the simulator stops its fast-forward.
+    pub(crate) async fn until_stopped<T>(
+        &self,
+        work: impl Future<Output = Result<T, RunError>>,
+    ) -> Result<T, RunError> {
+        let stopped = async {
+            match self {
+                Self::Simulated(lab) => lab.stopped().await,
+                Self::Live(_) => pending().await,
+            }
+        };
+        match select(pin!(stopped), pin!(work)).await {
+            Either::Left((problem, _)) => {
+                Err(RunError { line: 0, command: String::new(), problem })
+            }
+            Either::Right((result, _)) => result,
         }
     }
 }

@@ -29,10 +29,15 @@ fn replays(sandbox: SandboxState) -> AnyView {
     let session = sandbox.session;
     let is_at_rest = Memo::new(move |_| !session.is_busy() && !session.is_playing());
     let is_at_end = Memo::new(move |_| session.step.get() >= session.n_steps());
+    // The replays would hold up the run itself, and its progress.
+    let has_run = Memo::new(move |_| !session.is_busy() && is_at_end.get());
     let found = RwSignal::new(None);
-    Effect::new(move |search: Option<AbortHandle>| {
-        search.inspect(AbortHandle::abort);
+    Effect::new(move |search: Option<Option<AbortHandle>>| {
+        search.flatten().inspect(AbortHandle::abort);
         found.set(None);
+        if !has_run.get() {
+            return None;
+        }
         let (script, variant) = (sandbox.script.get(), session.variant.get());
         let (search, handle) = abortable(async move {
             let advice = what_if::advice(&script, &variant, async || TimeoutFuture::new(0).await);
@@ -40,7 +45,7 @@ fn replays(sandbox: SandboxState) -> AnyView {
         });
         // An error only means that the script has changed again.
         spawn_local(async move { _ = search.await });
-        handle
+        Some(handle)
     });
     let report = Memo::new(move |_| {
         if !is_at_rest.get() || !is_at_end.get() {

@@ -4,7 +4,7 @@
 
 use frontend_core::session::machine::{Intent, Runtime};
 use frontend_core::session::record::Record;
-use frontend_core::wording::span;
+use frontend_core::wording::round_span;
 use leptos::prelude::*;
 use protocol::ids::Name;
 use protocol::object::Request;
@@ -56,7 +56,10 @@ impl RuntimeChoice {
         let (wait_ms, preferred) =
             (total_wait_ms(&script, variant), self.preferred.get_value().unwrap_or(Runtime::Live));
         let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
-            format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
+            format!(
+                "This script waits for {}, which only the simulator can skip.",
+                round_span(wait_ms)
+            )
         });
         let runtime = if reason.is_some() { Runtime::Simulator } else { preferred };
         self.running.set_value(script.clone());

@@ -3,10 +3,10 @@
 use core::fmt;
 use std::rc::Rc;
 
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::ObjectKind;
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::object::Reply;
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind};
 use serde_json::{Map, Value as Json};
 
 use super::Runner;
@@ -201,7 +201,26 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     pub(super) fn compare(&self, expectation: &Expectation) -> (bool, String) {
-        let mut checkers = Checkers::with(expectation.invariant().as_slice());
+        match expectation {
+            Expectation::Broken(wanted) => self.compare_invariants(Some((*wanted, false))),
+            Expectation::Holds(wanted) => self.compare_invariants(Some((*wanted, true))),
+            Expectation::AllHold => self.compare_invariants(None),
+            Expectation::Field { object, field, value } => {
+                let actual = match self.log.record(object) {
+                    Some(record) => record_field(record, field),
+                    None if object.object_kind() == Some(ObjectKind::Provider) => count(0),
+                    None => FieldValue::Nothing,
+                };
+                let met = field_matches(&actual, value, |value| self.number(value));
+                let actual = found_text(&self.script.declarations, &actual, value);
+                (met, format!("{}.{field}={actual}", object.name()))
+            }
+        }
+    }
+
+    /// `expected` is one invariant and whether it must hold. Without it, all of them must.
+    fn compare_invariants(&self, expected: Option<(Invariant, bool)>) -> (bool, String) {
+        let mut checkers = Checkers::with(expected.map(|(wanted, _)| wanted).as_slice());
         self.log.iter().for_each(|event| checkers.observe(event));
         // An assertion in the last step comes before the logged end.
         if let Some(last) = self.log.last().filter(|_| self.is_due_to_end()) {
@@ -214,13 +233,12 @@ impl<D: Driver + 'static> Runner<D> {
             |wanted: Invariant| violations.clone().find(|violation| violation.invariant == wanted);
         let describe =
             |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
-        match expectation {
-            Expectation::Broken(wanted) | Expectation::Holds(wanted) => {
-                let (name, expects_holds) =
-                    (wanted.keyword(), matches!(expectation, Expectation::Holds(_)));
-                match broken(*wanted) {
+        match expected {
+            Some((wanted, expects_holds)) => {
+                let name = wanted.keyword();
+                match broken(wanted) {
                     Some(violation) => (!expects_holds, describe(violation)),
-                    None if checkers.has_checked(*wanted) => {
+                    None if checkers.has_checked(wanted) => {
                         (expects_holds, format!("{name} holds"))
                     }
                     None => (
@@ -229,29 +247,13 @@ impl<D: Driver + 'static> Runner<D> {
                     ),
                 }
             }
-            Expectation::AllHold => match violations.clone().find(|it| !it.invariant.is_opt_in()) {
+            None => match violations.clone().find(|it| !it.invariant.is_opt_in()) {
                 Some(violation) => (false, describe(violation)),
                 None if checkers.relevant().next().is_none() => {
                     (false, "nothing is checked: no invariant applies to this run".to_owned())
                 }
                 None => (true, "all checked invariants hold".to_owned()),
             },
-            Expectation::Field { object, field, value } => {
-                let actual = match self.record(object) {
-                    Some(record) => record_field(record, field),
-                    None if object.object_kind() == Some(ObjectKind::Provider) => count(0),
-                    None => FieldValue::Nothing,
-                };
-                let met = field_matches(&actual, value, |value| self.number(value));
-                let actual = found_text(&self.script.declarations, &actual, value);
-                (met, format!("{}.{field}={actual}", object.name()))
-            }
         }
-    }
-
-    /// The object's latest durable record in the log.
-    pub(super) fn record(&self, object: &NodeId) -> Option<&ObjectRecord> {
-        let events = self.log.iter().rev().filter(|event| event.node == *object);
-        events.filter_map(|event| event.record.as_ref()).next()
     }
 }

@@ -179,7 +179,7 @@ impl<D: Driver + 'static> Runner<D> {
         let deadline_ms = self.driver.now_ms() + LOG_TIMEOUT_MS;
         loop {
             self.read_log().await?;
-            let messages = held_messages(&self.log);
+            let messages = held_messages(self.log.iter());
             if let Some(found) = select(&messages, from, selector) {
                 return Ok(found.clone());
             }

@@ -25,7 +25,7 @@ impl<D: Driver + 'static> Runner<D> {
     fn stored_expiry_ms(&self, lease: &Name) -> Option<u64> {
         let object =
             self.script.declarations.objects.iter().find(|it| it.name() == lease.as_str())?;
-        let expiry_ms = match self.record(object)? {
+        let expiry_ms = match self.log.record(object)? {
             ObjectRecord::Lease(record) => record.holder.as_ref().map(|_| record.expires_at_ms),
             ObjectRecord::Server(record) => record.held.as_ref().map(|lock| lock.expires_at_ms),
             _ => return None,
@@ -36,7 +36,7 @@ impl<D: Driver + 'static> Runner<D> {
     /// When a lease's grant, its lock delay or one of its waiters next times out, or a provider's
     /// key expires.
     pub(super) fn deadline_ms(&self, object: &NodeId) -> Option<u64> {
-        let record = match self.record(object)? {
+        let record = match self.log.record(object)? {
             ObjectRecord::Lease(record) => record,
             ObjectRecord::Provider(record) => {
                 let expiry_ms = self.without_skew(object, record.next_expiry_ms()?);

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use protocol::control::{HeldClocks, HoldTime, can_hold};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
+use protocol::trace::{ObjectRecord, TraceEvent};
 
 use super::Runner;
 use super::checks::LOG_POLL_MS;
@@ -186,7 +186,8 @@ impl<D: Driver + 'static> Runner<D> {
         while self.has_real_work()
             && let left_ms @ 1.. = deadline_ms.saturating_sub(self.driver.now_ms())
         {
-            self.sleep(left_ms.min(LOG_POLL_MS)).await;
+            // Backs off, so that a wait of hours takes hundreds of polls.
+            self.sleep(left_ms.min(LOG_POLL_MS.max((ms - left_ms) / 50))).await;
             self.read_log().await?;
         }
         self.skip_to(self.time_ms() + ms).await
@@ -194,19 +195,12 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Whether a request, a transaction or a shard's batch is unfinished.
     fn has_real_work(&self) -> bool {
-        let is_busy = |object: &NodeId| match self.record(object) {
+        let is_busy = |object: &NodeId| match self.log.record(object) {
             Some(ObjectRecord::Transaction(record)) => {
                 !record.legs.is_empty() && !record.phase.is_over()
             }
             Some(ObjectRecord::Account(record)) => record.in_doubt().next().is_some(),
-            _ => {
-                let events = self.log.iter().filter(|event| event.node == *object);
-                events.fold(false, |is_busy, event| match event.kind {
-                    TraceKind::WorkBegun { .. } => true,
-                    TraceKind::WorkDone { .. } | TraceKind::Crashed { .. } => false,
-                    _ => is_busy,
-                })
-            }
+            _ => self.log.is_working(object),
         };
         self.in_flight.iter().any(|request| request.is_open(self.time_ms()))
             || self.script.declarations.objects.iter().any(is_busy)

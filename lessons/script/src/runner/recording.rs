@@ -221,7 +221,8 @@ impl<D: Driver + 'static> Runner<D> {
             _ => None,
         });
         let wait = |(object, field): (&NodeId, &str)| {
-            let value = FieldExpected::Word(record_field(self.record(object)?, field).to_string());
+            let value =
+                FieldExpected::Word(record_field(self.log.record(object)?, field).to_string());
             Some(Command::WaitField { object: object.clone(), field: field.to_owned(), value })
         };
         let declared =
