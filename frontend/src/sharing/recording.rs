@@ -17,7 +17,7 @@ const EMBEDDED_PREFIX: &str = "recording=";
 const FORMAT: u32 = 1;
 /// A record can be a hundred times larger than its change, so a file that has reached this size
 /// continues with changes only.
-const FULL_RECORDS_BYTES_MAX: usize = 100_000_000;
+const FULL_RECORDS_BYTES_MAX: usize = 2_000_000;
 
 /// A parsed recording.
 #[derive(Clone, Debug, PartialEq)]
