@@ -131,3 +131,15 @@ test("a page whose chunk failed loads on retry, even if the first response is a 
     assert.equal(nRequests, 2);
   }),
 );
+
+test("a slow start, which checks for missing files, downloads the lesson only once", options, () =>
+  browser.visit({}, async (page) => {
+    const downloads = [];
+    page.on("request", (request) => request.url().endsWith(`${SLUG}.json`) && downloads.push(request));
+    const checkOf = (name) => page.waitForRequest((it) => it.resourceType() === "fetch" && it.url().includes(name));
+    const [hasBegun, hasEnded] = [checkOf("/early-"), checkOf("/site-")];
+    await page.route("**/app-lesson-*.wasm", (route) => hasBegun.then(() => route.continue()));
+    await new LessonPage(page).open(SLUG);
+    await hasEnded;
+    assert.equal(downloads.length, 1);
+  }));

@@ -3,7 +3,8 @@
 // once more.
 
 async function again() {
-  const names = [...document.querySelectorAll("script[src], link[href^='/']")].map((one) => one.src || one.href);
+  // A request for the page's JSON would use up its preload. No JSON file is cached for that long.
+  const names = [...document.querySelectorAll("script[src], link[href^='/']:not([href$='.json'])")].map((one) => one.src || one.href);
   const isMissing = async (name) => (await fetch(name)).status === 404;
   const missing = [];
   for (const name of new Set(names)) if (await isMissing(name)) missing.push(name);
