@@ -1,11 +1,11 @@
-//! `cargo xtask bench`: compares the release build with a no-op object and a baseline.
+//! `cargo xtask bench`: times what users wait for, and compares the release build with its peers.
 //!
-//! The baseline is the paper's TypeScript. All targets use the same runtime and are interleaved in
-//! each round, because only ratios within a run are meaningful on a busy machine.
+//! The requests' baseline is the paper's TypeScript. All targets use the same runtime and are
+//! interleaved in each round, because only ratios within a run are meaningful on a busy machine.
 //!
 //! A *turn* is one timed run of one target, and a *round* gives each target one turn.
 //!
-//! Prints a table and writes JSON. It asserts nothing, because timing assertions are flaky.
+//! It prints tables, and asserts no time, because timing assertions are flaky.
 
 mod labs;
 mod load;
@@ -15,19 +15,16 @@ mod search;
 mod servers;
 mod table;
 mod transfers;
+mod waits;
 
-use std::fs;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use clap::builder::RangedU64ValueParser;
-use serde_json::json;
 
 use crate::bench::load::{Measurement, Target};
 use crate::bench::servers::{Assets, Servers};
-use crate::bench::table::Row;
 use crate::build;
-use crate::build::sizes;
 use crate::progress;
 use crate::project::{Profile, Project};
 
@@ -42,8 +39,10 @@ const WARM_UP_AFTER_RESTART: Duration = Duration::from_secs(1);
 /// The table's groups. `floor` compares a read with the no-op object.
 const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-5"];
 
-/// The room benchmark, which runs separately.
+/// The benchmarks that have their own tables.
+const WAITS: &str = "waits";
 const ROOM: &str = "room";
+const SEARCH: &str = "search";
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -55,29 +54,37 @@ pub(crate) struct Options {
     #[arg(long = "seconds", value_name = "N", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     seconds_per_turn: u64,
-    /// Measure only this group, without sizes and the model checker
-    #[arg(long, value_name = "GROUP", value_parser = [&GROUPS[..], &[ROOM]].concat())]
+    /// Measure only this group
+    #[arg(long, value_name = "GROUP", value_parser = all_groups())]
     only: Option<String>,
+    /// Seed for the inputs of the waits [default: random]
+    #[arg(long, value_name = "N")]
+    seed: Option<u32>,
+}
+
+fn all_groups() -> Vec<&'static str> {
+    [&[WAITS, ROOM, SEARCH], &GROUPS[..]].concat()
 }
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
-    build::build(project, Profile::Release)?;
-    match options.only.as_deref() {
-        Some(ROOM) => room::run(project, &[200, 1000]),
-        Some(group) => measure_group(project, group, options).map(drop),
-        None => {
-            let mut rows = Vec::new();
-            for group in GROUPS {
-                rows.extend(measure_group(project, group, options)?);
-            }
-            room::run(project, &[200])?;
-            report(project, &rows, options)
-        }
+    if options.only.as_deref() != Some(SEARCH) {
+        build::build(project, Profile::Release)?;
     }
+    for group in
+        all_groups().into_iter().filter(|it| options.only.as_ref().is_none_or(|only| only == it))
+    {
+        match group {
+            WAITS => waits::run(project, options.seed),
+            ROOM => room::run(project, &[100, 1000]),
+            SEARCH => search::run(project, options.n_rounds),
+            _ => measure_group(project, group, options),
+        }?;
+    }
+    Ok(())
 }
 
 /// Measures one group on fresh servers and prints its table.
-fn measure_group(project: &Project, group: &str, options: &Options) -> Result<Vec<Row>> {
+fn measure_group(project: &Project, group: &str, options: &Options) -> Result<()> {
     let start = || -> Result<(Servers, Vec<Target>)> {
         let servers = Servers::start(project, Assets::Omitted)?;
         let targets = servers.targets(group, N_CLIENTS)?;
@@ -102,34 +109,6 @@ fn measure_group(project: &Project, group: &str, options: &Options) -> Result<Ve
             }
         }
     }
-    let rows = table::rows(&targets, &measured);
-    table::print(&rows);
-    Ok(rows)
-}
-
-/// Adds the sizes and the model checker's speed, and writes everything as JSON.
-fn report(project: &Project, rows: &[Row], options: &Options) -> Result<()> {
-    let sizes = sizes::measure(project)?;
-    println!(
-        "\nsizes: worker {} kB gzip, first load of the page {} kB gzip",
-        sizes.worker_gzip_bytes / 1000,
-        sizes.first_load_gzip_bytes / 1000
-    );
-    let search = search::report(project)?;
-    let file = project.scratch("bench.json");
-    let document = json!({
-        "n_clients": N_CLIENTS,
-        "n_rounds": options.n_rounds,
-        "seconds_per_turn": options.seconds_per_turn,
-        "rows": rows.iter().map(Row::to_json).collect::<Vec<_>>(),
-        "search": search,
-        "sizes": {
-            "worker_gzip_bytes": sizes.worker_gzip_bytes,
-            "first_load_gzip_bytes": sizes.first_load_gzip_bytes,
-            "parts": sizes.parts,
-        },
-    });
-    fs::write(&file, serde_json::to_string_pretty(&document)?)?;
-    println!("written to .fencepost/bench.json");
+    table::print(&table::rows(&targets, &measured));
     Ok(())
 }

@@ -1,66 +1,55 @@
-//! Model checker throughput in states per second, natively and in the browser, on the same model.
+//! The model checker beside stateright, natively, on the same model and one thread each.
 
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
-use serde_json::{Value, json};
 
 use crate::progress;
-use crate::project::{Profile, Project};
-use crate::runtime::TestServer;
-use crate::setup::chromium;
+use crate::project::Project;
+
+/// The arguments of the example `explore`. Ours comes first.
+const CHECKERS: [&str; 3] = ["ours", "stateright", "stateright-tables"];
 
 /// The JSON output of one run.
 #[derive(Clone, Copy, Debug, Deserialize)]
 struct SearchStats {
     n_states: u64,
     seconds: f64,
+    peak_mb: Option<f64>,
 }
 
-/// Runs both benchmarks, prints the results, and returns them as JSON.
-pub(super) fn report(project: &Project) -> Result<Value> {
-    progress::line("search: native, then in the browser");
+/// Prints each checker's median run.
+pub(super) fn run(project: &Project, n_rounds: usize) -> Result<()> {
+    let mut runs = CHECKERS.map(|_| Vec::new());
+    for round in 1..=n_rounds {
+        progress::line(&format!("search: round {round} of {n_rounds}"));
+        for (checker, own) in CHECKERS.iter().zip(&mut runs) {
+            own.push(explore(project, checker)?);
+        }
+    }
+    let medians = runs.map(|mut own| {
+        own.sort_by(|a, b| a.seconds.total_cmp(&b.seconds));
+        own[own.len() / 2]
+    });
+    println!("\n{:<20} {:>8} {:>8} {:>8} {:>7}", "", "states", "seconds", "peak MB", "ratio");
+    let ours = medians[0];
+    for (checker, SearchStats { n_states, seconds, peak_mb }) in CHECKERS.iter().zip(medians) {
+        ensure!(n_states == ours.n_states, "{checker} has counted {n_states} states");
+        let (peak_mb, ratio) = (peak_mb.unwrap_or(f64::NAN), seconds / ours.seconds);
+        println!("{checker:<20} {n_states:>8} {seconds:>8.2} {peak_mb:>8.0} {ratio:>7.2}");
+    }
+    println!("\nratio: time relative to ours.");
+    Ok(())
+}
+
+/// Each run has its own process, so that its peak memory is its own.
+fn explore(project: &Project, checker: &str) -> Result<SearchStats> {
     let mut command = project.cargo();
-    command.args([
-        "run",
-        "--quiet",
-        "--release",
-        "--package",
-        "model-checker",
-        "--example",
-        "explore",
-    ]);
-    let native = run(&mut command)?;
-    let server = TestServer::start(project, Profile::Release)?;
-    let mut command = project.command("node");
-    command
-        .arg(project.path("xtask/bench/search.mjs"))
-        .env("CHROMIUM", chromium::ensure(project)?)
-        .env("FENCEPOST_URL", server.url());
-    let browser = run(&mut command)?;
-    if native.n_states != browser.n_states {
-        bail!("{} states native, {} in the browser", native.n_states, browser.n_states);
-    }
-    let per_second = |stats: SearchStats| stats.n_states as f64 / stats.seconds.max(0.001);
-    println!(
-        "\nsearch: {} states, {:.0} a second native, {:.0} in the browser",
-        native.n_states,
-        per_second(native),
-        per_second(browser)
-    );
-    Ok(json!({
-        "n_states": native.n_states,
-        "native_per_second": per_second(native),
-        "browser_per_second": per_second(browser),
-    }))
-}
-
-fn run(command: &mut Command) -> Result<SearchStats> {
+    command.args(["run", "--quiet", "--profile=bench", "--package=model-checker"]);
+    command.args(["--example=explore", "--", checker]);
     let output = command.stderr(Stdio::inherit()).output().context("the search did not start")?;
+    ensure!(output.status.success(), "the search ended with {}", output.status);
     let text = String::from_utf8_lossy(&output.stdout);
-    if !output.status.success() {
-        bail!("the search ended with {}", output.status);
-    }
-    serde_json::from_str(text.trim()).with_context(|| format!("the search said {text}"))
+    serde_json::from_str(text.trim()).with_context(|| format!("the search printed {text}"))
 }

@@ -1,7 +1,5 @@
 //! The results table: medians over all rounds, and ratios to the baseline.
 
-use serde_json::{Value, json};
-
 use crate::bench::load::{Measurement, Target};
 
 /// One target's medians.
@@ -14,22 +12,6 @@ pub(crate) struct Row {
     ratio: f64,
     /// The lowest and highest of those ratios.
     spread: [f64; 2],
-    /// The median ratio to the group's first target.
-    ratio_to_first: f64,
-}
-
-impl Row {
-    pub(crate) fn to_json(&self) -> Value {
-        json!({
-            "name": self.name,
-            "per_second": self.per_second,
-            "p50_ms": self.p50_ms,
-            "p99_ms": self.p99_ms,
-            "ratio_to_first_of_group": self.ratio_to_first,
-            "ratio_to_baseline": self.ratio,
-            "ratio_spread": self.spread,
-        })
-    }
 }
 
 /// Summarizes one group.
@@ -37,8 +19,6 @@ pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measurement>]) -> Vec<Row
     let row = |(index, target): (usize, &Target)| {
         let baseline = targets[..=index].iter().rposition(|target| target.is_baseline);
         let rounds = &measured[index];
-        let to_first = rounds.iter().zip(&measured[0]);
-        let to_first = to_first.map(|(ours, first)| ours.per_second / first.per_second);
         let pairs = rounds.iter().zip(&measured[baseline.unwrap_or(0)]);
         let ratios = pairs.map(|(ours, baseline)| ours.per_second / baseline.per_second);
         Row {
@@ -48,7 +28,6 @@ pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measurement>]) -> Vec<Row
             p99_ms: median(rounds.iter().map(|round| round.p99_ms)),
             spread: [f64::min, f64::max].map(|pick| ratios.clone().fold(f64::NAN, pick)),
             ratio: median(ratios),
-            ratio_to_first: median(to_first),
         }
     };
     targets.iter().enumerate().map(row).collect()
@@ -56,7 +35,7 @@ pub(crate) fn rows(targets: &[Target], measured: &[Vec<Measurement>]) -> Vec<Row
 
 pub(crate) fn print(rows: &[Row]) {
     println!("\n{:<54} {:>8} {:>9} {:>9} {:>7}  spread", "", "per s", "p50 ms", "p99 ms", "ratio");
-    for Row { name, per_second, p50_ms, p99_ms, ratio, spread: [low, high], .. } in rows {
+    for Row { name, per_second, p50_ms, p99_ms, ratio, spread: [low, high] } in rows {
         println!(
             "{name:<54} {per_second:>8.0} {p50_ms:>9.2} {p99_ms:>9.2} {ratio:>7.2}  \
              {low:.2} to {high:.2}"

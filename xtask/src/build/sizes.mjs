@@ -32,15 +32,6 @@ function servedSize(file) {
   return /\.(woff2|png)$/.test(file) ? bytes.length : gzipSync(bytes).length;
 }
 
-function parts(files) {
-  const parts = { html: 0, js: 0, css: 0, wasm: 0, json: 0, fonts: 0 };
-  for (const file of files) {
-    const extension = file.split(".").pop();
-    parts[{ woff2: "fonts", webmanifest: "json" }[extension] ?? extension] += servedSize(file);
-  }
-  return parts;
-}
-
 // The files that the service worker precaches. It lists a page by its URL, without `.html`.
 function offlineFiles() {
   const [, entries] = /const FILES = new Map\((.*)\);/.exec(readFileSync(join(dist, "offline.js"), "utf8"));
@@ -48,7 +39,7 @@ function offlineFiles() {
   return paths.map((path) => (existsSync(join(dist, `${path}.html`)) ? `${path}.html` : path));
 }
 
-const total = (files) => sum(Object.values(parts(files)));
+const total = (files) => sum([...files].map(servedSize));
 const lesson = load("lessons/the-paused-holder.html");
 const home = load("index.html");
 console.log(JSON.stringify({
@@ -59,5 +50,4 @@ console.log(JSON.stringify({
   offline_copy_gzip_bytes: sum(offlineFiles().map(servedSize)),
   largest_file_bytes: Math.max(...readdirSync(dist, { recursive: true }).map((file) => statSync(join(dist, file)).size)),
   n_files: readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile()).length,
-  parts: parts(home),
 }));

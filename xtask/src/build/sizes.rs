@@ -8,7 +8,6 @@ use std::process::Stdio;
 
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
-use serde_json::Value;
 
 use crate::progress;
 use crate::project::{Profile, Project};
@@ -25,20 +24,18 @@ const FILES_MAX: u64 = 725;
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 
 #[derive(Deserialize)]
-pub(crate) struct Sizes {
-    pub(crate) worker_gzip_bytes: u64,
-    pub(crate) first_load_gzip_bytes: u64,
+struct Sizes {
+    worker_gzip_bytes: u64,
+    first_load_gzip_bytes: u64,
     lesson_gzip_bytes: u64,
     home_and_lesson_gzip_bytes: u64,
     offline_copy_gzip_bytes: u64,
     largest_file_bytes: u64,
     n_files: u64,
-    /// The first load by type: html, js, css, wasm, json, fonts.
-    pub(crate) parts: Value,
 }
 
 /// Measures the installed release build.
-pub(crate) fn measure(project: &Project) -> Result<Sizes> {
+fn measure(project: &Project) -> Result<Sizes> {
     let (worker, dist) = (project.worker_build(Profile::Release), project.dist(Profile::Release));
     let mut command = project.command("node");
     command.args([project.path(SCRIPT), worker, dist]).stderr(Stdio::inherit());
