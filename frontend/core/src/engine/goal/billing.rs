@@ -14,6 +14,7 @@ use crate::engine::program::PAUSE_MS;
 use crate::engine::stage::Act;
 
 const A: usize = 0;
+const B: usize = 1;
 const NAMES: [&str; 2] = ["A", "B"];
 const THREE_DAYS_MS: u64 = 3 * 24 * 3_600_000;
 
@@ -118,7 +119,7 @@ impl Billing {
         };
         let controls = vec![
             run(A),
-            run(1),
+            run(B),
             drop("Drop A's request", Choice::LoseRequest),
             drop("Drop A's response", Choice::LoseReply),
             wait,
@@ -170,10 +171,10 @@ impl Billing {
     /// Lets time pass, and returns the caption. A client that is in the middle of its job pauses.
     async fn wait(&mut self, lab: &mut impl Lab) -> Result<String, String> {
         let has_lock = self.has_lock();
-        for client in 0..NAMES.len() {
+        for (client, name) in NAMES.iter().enumerate() {
             if self.is_working(client) {
                 self.clients[client].is_paused = true;
-                lab.run(&format!("pause {}", NAMES[client])).await?;
+                lab.run(&format!("pause {name}")).await?;
             }
         }
         self.has_waited = true;
