@@ -8,17 +8,19 @@ use std::cell::Cell;
 #[derive(Debug)]
 pub(crate) struct Clock {
     base_ms: Cell<f64>,
+    /// The page's uptime when the clock was stopped.
+    stopped_ms: Cell<Option<f64>>,
 }
 
 impl Clock {
     /// Starts from the system clock.
     pub(crate) fn local() -> Self {
-        Self { base_ms: Cell::new(js_sys::Date::now() - uptime_ms()) }
+        Self::starting_at(js_sys::Date::now() as u64)
     }
 
-    /// Starts from a timestamp just received from the server.
-    pub(crate) fn from_server_time(now_ms: u64) -> Self {
-        Self { base_ms: Cell::new(now_ms as f64 - uptime_ms()) }
+    /// Starts from this time, such as one just received from the server.
+    pub(crate) fn starting_at(now_ms: u64) -> Self {
+        Self { base_ms: Cell::new(now_ms as f64 - uptime_ms()), stopped_ms: Cell::new(None) }
     }
 
     /// Advances the clock.
@@ -26,9 +28,20 @@ impl Clock {
         self.base_ms.set(self.base_ms.get() + ms as f64);
     }
 
+    /// Stands still, until [`Self::resume`].
+    pub(crate) fn stop(&self) {
+        self.stopped_ms.update(|stopped_ms| stopped_ms.or(Some(uptime_ms())));
+    }
+
+    pub(crate) fn resume(&self) {
+        if let Some(stopped_ms) = self.stopped_ms.take() {
+            self.base_ms.set(self.base_ms.get() - (uptime_ms() - stopped_ms));
+        }
+    }
+
     /// The current Unix time.
     pub(crate) fn now_ms(&self) -> u64 {
-        (self.base_ms.get() + uptime_ms()) as u64
+        (self.base_ms.get() + self.stopped_ms.get().unwrap_or_else(uptime_ms)) as u64
     }
 }
 

@@ -93,7 +93,7 @@ impl RoomEndpoint {
                 set_last_room(&self.connection.code.get_value());
                 // A talk runs in this tab and sends no time, so it uses the device's clock.
                 let now_ms = Some(session.now_ms).filter(|now_ms| *now_ms > 0);
-                self.connection.clock.set_value(now_ms.map(Clock::from_server_time));
+                self.connection.clock.set_value(now_ms.map(Clock::starting_at));
                 joined.set(Some(session));
                 self.connection.sync_ballots();
             }

@@ -139,6 +139,7 @@ impl SimulatedLab {
     }
 
     pub(super) fn set_fast_forward(&self, enabled: bool) {
+        self.clock.resume();
         self.fast_forward.replace(enabled.then(|| FastForward::new(self.log.last_seq())));
     }
 
@@ -154,7 +155,12 @@ impl SimulatedLab {
             it.next(self.simulator.borrow().next_event_ms(), self.log.last_seq(), resume)
         });
         match next {
-            None | Some(Next::Yield) => return false,
+            None => return false,
+            // Drawing, or a hidden tab's slow timers, must not use up a TTL.
+            Some(Next::Yield) => {
+                self.clock.stop();
+                return false;
+            }
             Some(Next::SkipTo(next_ms)) => {
                 self.clock.skip(next_ms.saturating_sub(self.clock.now_ms()));
                 self.catch_up();
@@ -165,6 +171,7 @@ impl SimulatedLab {
     }
 
     fn resume(&self) {
+        self.clock.resume();
         self.fast_forward.borrow().iter().for_each(|it| it.resume(self.log.last_seq()));
         self.resumed.notify_waiters();
         self.advanced.notify_waiters();

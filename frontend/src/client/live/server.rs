@@ -44,7 +44,7 @@ impl ServerLab {
     pub(super) fn new(lab: String, now_ms: u64) -> Self {
         Self {
             lab,
-            clock: Clock::from_server_time(now_ms),
+            clock: Clock::starting_at(now_ms),
             log: Rc::default(),
             traffic: Traffic::default(),
             failure: RefCell::default(),
