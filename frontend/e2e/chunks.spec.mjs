@@ -142,4 +142,5 @@ test("a slow start, which checks for missing files, downloads the lesson only on
     await new LessonPage(page).open(SLUG);
     await hasEnded;
     assert.equal(downloads.length, 1);
-  }));
+  }),
+);

@@ -39,7 +39,7 @@ pub(crate) struct AccountSummary {
     pub(crate) holds: Vec<(&'static str, HoldState)>,
 }
 
-/// What becomes of the messages that an account sends in a step.
+/// Whether an account's responses in a step reach the network.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Responses {
     Sent,

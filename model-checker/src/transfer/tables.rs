@@ -31,6 +31,7 @@ struct Contents {
 }
 
 /// Replaces `value` with its equal in `stored`, or else adds it.
+#[allow(clippy::mutable_key_type, reason = "only the cached hash is mutable")]
 fn intern<T: Eq + Hash>(stored: &mut FxHashSet<HashedArc<T>>, value: &mut HashedArc<T>) {
     match stored.get(value) {
         Some(equal) => *value = equal.clone(),

@@ -48,7 +48,7 @@ const filled = new Map();
 
 /**
  * A lab with at least this many events. Filling one is slow, so the rows share it.
- * @param {keyof WORKLOADS} workload
+ * @param {keyof typeof WORKLOADS} workload
  * @param {number} size
  * @param {Context} context
  */
