@@ -144,7 +144,7 @@ function watchWasmMemory() {
 
 // A round has five events, so the larger case all but fills the log.
 for (const nRounds of sweep([400, 3_990])) {
-  test(`the recording of ${nRounds} rounds imports within three times its size in memory`, (t) =>
+  test(`the recording of ${nRounds} rounds imports within three times the size of its full log`, (t) =>
     browser.visit({}, async (page) => {
       const lab = await Lab.create({ fetch: (path, init) => fetch(baseURL + path, init) });
       for (let round = 1; round <= nRounds; round += 1) {
@@ -167,9 +167,11 @@ for (const nRounds of sweep([400, 3_990])) {
       const before = await memory();
       await page.getByLabel("Import a file").setInputFiles(file);
       await sees(page, `Event ${nEvents} of ${nEvents}`);
-      const [used, size] = [(await memory()) - before, statSync(file).size];
-      t.diagnostic(`${used} bytes of memory for a file of ${size}`);
+      // The page expands the file's changes to full records.
+      const [used, size] = [(await memory()) - before, JSON.stringify(await lab.log()).length];
+      t.diagnostic(`${used} bytes of memory for a log of ${size}`);
       assert.ok(used <= 3 * size);
+      assert.ok(statSync(file).size < size, "a large recording continues with changes");
     }));
 }
 

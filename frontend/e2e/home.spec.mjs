@@ -19,7 +19,7 @@ test("the course leads to its lessons and keeps how far one got", () =>
     await lesson.run();
     await page.getByRole("link", { name: "Fencepost" }).click();
     await page.locator("#course").getByText(`step 2 of ${HOLDER.first.total}`).waitFor();
-    assert.equal(await page.locator("#course").getByRole("link", { name: "Challenge:" }).count(), 2);
+    assert.equal(await page.locator("#course").getByRole("link", { name: "Challenge:" }).count(), 1);
   }));
 
 test("without a server the same machines run in the page, and the badge says so", () =>

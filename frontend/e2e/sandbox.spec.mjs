@@ -205,7 +205,7 @@ step one "A, and then B"
   B acquire orders ttl=1h`);
     await page.getByTestId("play-all").click();
     await bench.says("The lease is granted to client B for 60 min with token 2.");
-    await page.getByText("This script waits for 60 min, which only the simulator can skip.").waitFor();
+    await page.getByText("This script waits for 1 h, which only the simulator can skip.").waitFor();
     // Whoever does something else at an earlier step tells another story, and keeps this one.
     await new LessonPage(page).startOver();
     await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);

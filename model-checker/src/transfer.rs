@@ -264,7 +264,7 @@ impl TransferModel {
             ("compare_legs", ExtraRequest::Nothing) => self.extra_request = ExtraRequest::OtherLegs,
             ("reject_duplicate_legs", ExtraRequest::Nothing) => {
                 self.extra_request = ExtraRequest::TwiceNamed;
-                // With a third leg, a second client would take the search past its limit of states.
+                // With a third leg, a second client would take the search past its memory budget.
                 self.bounds.runs = 1;
             }
             _ => {}

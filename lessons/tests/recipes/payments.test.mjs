@@ -111,7 +111,10 @@ test("the SDK resends after a closed connection, even without retries", async (t
 });
 
 test("an invoice gets a new payment only after a cancellation, and a repeated request adds none", async (t) => {
-  assertSays(PAGE, "After `canceled`, it can request a new payment for that invoice, with a new `id`.");
+  assertSays(
+    PAGE,
+    "After `canceled`, it can request a new payment for that invoice, with a new `id`, because the old one would count as a retry and do nothing.",
+  );
   const billing = await Billing.create(t, postgres);
   await billing.request("invoice", "pm_3ds");
   await assert.rejects(billing.request("invoice"), { code: "key_reused" });
@@ -160,7 +163,7 @@ async function afterServerError(t, fault) {
 test("after a 500, a confirmation gets the same 500 until its key has expired", async (t) => {
   assertSays(
     PAGE,
-    "So every confirmation of a draft has the same key, and gets the same 500 until the draft has changed or that key has expired.",
+    "So every confirmation of a draft has the same key, and gets the same 500, until a worker sees the draft's outcome or that key expires.",
   );
   const [late, failed] = [await afterServerError(t, "500 late"), await afterServerError(t, "500 before")];
   late.provider.finishWork();

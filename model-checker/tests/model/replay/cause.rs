@@ -2,7 +2,7 @@
 
 use model_checker::lease::model::{LeaseModel, Workload};
 use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
-use model_checker::report::{Replayable, Report, STATES_MAX, advance, explorer};
+use model_checker::report::{Replayable, Report, advance, explorer};
 use model_checker::{ExtraRequest, TransferBounds, TransferModel};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
@@ -12,7 +12,7 @@ use protocol::transaction::TwoPhaseRules;
 use super::lease::repaired_model;
 
 fn relevant_rules<M: Replayable>(model: M, invariant: &str) -> Vec<String> {
-    match advance(&mut explorer(model, Some(invariant)), &model, STATES_MAX) {
+    match advance(&mut explorer(model, Some(invariant)), &model, usize::MAX) {
         Report::Broken(found) => found.relevant_rules.expect("the rules are computed"),
         report => panic!("{report:?}"),
     }
@@ -33,7 +33,7 @@ fn each_violation_of_the_papers_2pc_has_its_own_cause() {
         relevant_rules(paper, "termination"),
         ["alarm_with_preparing", "atomic_phase_and_alarm"]
     );
-    let report = advance(&mut explorer(paper, Some("termination")), &paper, STATES_MAX);
+    let report = advance(&mut explorer(paper, Some("termination")), &paper, usize::MAX);
     let Report::Broken(found) = report else { panic!("{report:?}") };
     assert!(found.steps.iter().any(|step| step.ends_with("crashes between two writes")));
     let rules = TwoPhaseRules { atomic_phase_and_alarm: true, ..paper.rules };

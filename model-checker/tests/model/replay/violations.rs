@@ -9,7 +9,7 @@ use model_checker::lease::property::LeaseProperty;
 use model_checker::model::properties_in;
 use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 use model_checker::replay::Unplayable;
-use model_checker::report::{Replayable, Report, STATES_MAX, advance, explorer};
+use model_checker::report::{Replayable, Report, advance, explorer};
 use model_checker::{ExtraRequest, Model, Property as _, TransferBounds, TransferModel};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
@@ -195,7 +195,7 @@ fn search_without_reject_duplicate_legs_finishes() {
     let rules = TwoPhaseRules { reject_duplicate_legs: false, ..TwoPhaseRules::repaired() };
     let mut model = two_accounts(rules);
     model.exercise("reject_duplicate_legs");
-    let report = advance(&mut explorer(model, None), &model, STATES_MAX);
+    let report = advance(&mut explorer(model, None), &model, 1_000_000);
     assert!(matches!(report, Report::Clean(_)), "{report:?}");
 }
 
