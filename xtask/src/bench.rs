@@ -75,7 +75,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     {
         match group {
             WAITS => waits::run(project, options.seed),
-            ROOM => room::run(project, &[100, 1000]),
+            ROOM => room::run(project, &[200, 1000]),
             SEARCH => search::run(project, options.n_rounds),
             _ => measure_group(project, group, options),
         }?;
