@@ -55,17 +55,11 @@ pub(super) struct Baseline {
 
 /// One variant as a script of its own. Its assertions describe the old outcome, so they go.
 pub(super) fn without_assertions(script: &Script, variant: &str) -> Script {
-    let mut script = script.clone();
-    script.variants.clear();
-    script.colocations.retain_mut(|machine| std::mem::take(&mut machine.only).includes(variant));
-    script.steps.retain_mut(|step| std::mem::take(&mut step.only).includes(variant));
+    let mut script = script.clone().of_variant(variant);
     let Script { steps, setup, .. } = &mut script;
     for lines in steps.iter_mut().map(|step| &mut step.lines).chain([setup]) {
-        lines.retain_mut(|line| {
-            line.replies.clear();
-            std::mem::take(&mut line.only).includes(variant)
-                && !matches!(line.command, Command::Expect(_))
-        });
+        lines.retain(|line| !matches!(line.command, Command::Expect(_)));
+        lines.iter_mut().for_each(|line| line.replies.clear());
     }
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script

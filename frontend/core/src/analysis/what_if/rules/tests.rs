@@ -82,3 +82,13 @@ fn an_adapted_replay_is_judged_after_its_held_messages_arrive() {
     assert!(simulate(&replay.script).unwrap().violations().is_empty());
     assert!(!judged.violations().is_empty());
 }
+
+#[test]
+fn a_replay_keeps_only_the_job_of_its_variant() {
+    let text = "variant plain \"Plain\"\nvariant locked \"Locked\"\nclients A\nlease lock\n\
+        resource ledger\n[plain] job work\n  write ledger n=1\n\
+        [locked] job work\n  acquire lock ttl=30s\n  write ledger n=1\n";
+    let script = without_assertions(&parse(text).unwrap(), "locked");
+    let verbs = script.job_requests(script.default_variant()).map(|request| request.verb);
+    assert_eq!(Vec::from_iter(verbs), ["acquire", "write"]);
+}
