@@ -28,7 +28,7 @@ impl Snapshot {
             self.objects.extend(position.map(|position| others.remove(position)));
         }
         self.objects.append(&mut others);
-        if script.jobs_of(variant).next().is_some() {
+        if script.has_jobs(variant) {
             self.show_jobs(script, variant);
         }
     }

@@ -196,6 +196,11 @@ impl Script {
         self.jobs.iter().filter(move |job| job.only.includes(variant))
     }
 
+    /// Whether `variant` has any job.
+    pub fn has_jobs(&self, variant: &str) -> bool {
+        self.jobs_of(variant).next().is_some()
+    }
+
     /// Every request in the jobs of `variant`.
     pub fn job_requests(&self, variant: &str) -> impl Iterator<Item = &JobRequest> {
         self.jobs_of(variant).flat_map(Job::requests)
@@ -203,9 +208,8 @@ impl Script {
 
     /// The job that `client` runs in `variant`.
     pub fn job_of(&self, variant: &str, client: &Label) -> Option<&Job> {
-        let jobs = || self.jobs.iter().filter(|job| job.only.includes(variant));
-        let own = jobs().find(|job| job.clients.contains(client));
-        own.or_else(|| jobs().find(|job| job.clients.is_empty()))
+        let own = self.jobs_of(variant).find(|job| job.clients.contains(client));
+        own.or_else(|| self.jobs_of(variant).find(|job| job.clients.is_empty()))
     }
 
     /// The setup, with the rules that a job's stores have unless the script sets others. A resource
@@ -224,7 +228,7 @@ impl Script {
             ]
         };
         let (mut before, mut after) = (Vec::new(), Vec::new());
-        let has_job = self.jobs_of(variant).next().is_some();
+        let has_job = self.has_jobs(variant);
         for node in self.declarations.objects.iter().filter(|_| has_job) {
             let mut commands = self.job_requests(variant).map(|it| &it.command);
             let is_claimed = commands

@@ -34,7 +34,7 @@ pub struct Lab<'a> {
 impl<'a> Lab<'a> {
     /// Whether the clients run the script's own jobs.
     pub(super) fn has_jobs(&self) -> bool {
-        self.script.jobs_of(self.variant).next().is_some()
+        self.script.has_jobs(self.variant)
     }
 
     /// `step` is the ID of the open step.
