@@ -161,6 +161,7 @@ test("a code review shows nothing of the one before it, and a Redis lock has no 
     await lesson.prediction.waitFor();
     const stage = page.getByRole("region", { name: "Diagram" });
     assert.ok(await stage.isHidden());
+    assert.match(await page.getByRole("group", { name: "Pull request" }).innerText(), /redis/i);
     await lesson.answer(/./);
     assert.match((await rowsIn(stage)).join("\n"), /^A: pauses$/m);
     assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);

@@ -306,7 +306,7 @@ fn outcomes_by_step(session: Session, skipped: &[String]) -> Vec<StepOutcomes> {
         )
     };
     let steps =
-        with_context(|it: &Lesson| it.focus_of(&session.variant.read())).unwrap_or_default();
+        with_context(|it: &Arc<Lesson>| it.focus_of(&session.variant.read())).unwrap_or_default();
     let ids = session.step_ids().into_iter().take(session.n_run.get());
     ids.enumerate()
         .filter(|(_, id)| !skipped.contains(id))

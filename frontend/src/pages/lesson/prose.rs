@@ -139,8 +139,7 @@ fn step_page(
     let goal = untrack(|| session.goal(step)).map(|_| {
         lazy_view!(panels, |session: Session, code: Code| { goal::card(session, code.stage) })
     });
-    let pull_request =
-        with_context(|it: &Lesson| it.focus_at(variant, step)?.pull_request.clone()).flatten();
+    let pull_request = lesson.focus_at(variant, step).and_then(|it| it.pull_request.clone());
     let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
     let html = step_html(session, lesson, prose, text, variant, step);
     let text = || view! { <div class="text" inner_html=move || html.get()></div> };
