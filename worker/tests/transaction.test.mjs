@@ -114,6 +114,26 @@ test("SIGKILL in the middle of transfers: every one ends, and money is conserved
   assertNumbered(await lab.log());
 });
 
+test("every transfer costs eight requests, because a participant never has to report its own events", async () => {
+  const lab = await bank(holder.server);
+  const socket = await lab.socket();
+  const legs = [
+    { account: "a", delta: -1 },
+    { account: "b", delta: 1 },
+  ];
+  const requestsAfter = async (from, to) => {
+    for (let nth = from; nth <= to; nth += 1) {
+      await run(lab, `t${nth}`, legs);
+      await until(() => socket.events.filter((event) => event.kind === "transaction_done").length === nth);
+    }
+    return (await lab.inspect()).usage.requests;
+  };
+  const before = await requestsAfter(1, 1);
+  // The last inspection is a request as well.
+  assert.equal((await requestsAfter(2, 21)) - before, 8 * 20 + 1);
+  assertNumbered(await lab.log());
+});
+
 test("to ask a coordinator that is down costs three rows and three requests", async () => {
   const lab = await bank(holder.server);
   await lab.control("transaction/t", "crash", { at: "after_decision", stay_down: true });

@@ -128,14 +128,19 @@ impl<M: ObjectType + 'static> MachineObject<M> {
         message: &Outgoing,
         accepts_replies: bool,
     ) -> Result<(RpcResult<ObjectReply>, u64), Problem> {
-        let to = message.to.clone();
-        let arrival = message.arrival(from);
-        let (events, ordinal, n_requests) = self.with_stored(|stored| {
-            let events = stored.unreported_events()?;
-            Ok((events, stored.unsent.last_ordinal(), core::mem::take(&mut stored.used.requests)))
+        let (packet, ordinal) = self.with_stored(|stored| {
+            let packet = Packet {
+                lab: lab.to_owned(),
+                to: message.to.clone(),
+                arrival: message.arrival(from),
+                accepts_replies,
+                events: Some(stored.unreported_events()?),
+                requests: Some(core::mem::take(&mut stored.used.requests)),
+                logged_seq: stored.unsent.logged_seq(&message.to.to_string()),
+            };
+            Ok((packet, stored.unsent.last_ordinal()))
         })?;
-        let (events, requests) = (Some(events), Some(n_requests));
-        let packet = Packet { lab: lab.to_owned(), to, arrival, accepts_replies, events, requests };
+        let n_requests = packet.requests.unwrap_or(0);
         let result = ObjectCall::Deliver(Box::new(packet)).send(&self.env, lab, &message.to).await;
         let has_recipient_counted = match &result {
             Ok(_) | Err(RpcError::Transport(CallError::Crashed)) => true,
@@ -190,7 +195,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
 
     /// Runs the turn for a message from another object.
     pub(super) async fn receive(self: &Rc<Self>, packet: Packet) -> Result<Receipt, Problem> {
-        let Packet { lab, to, arrival, accepts_replies, events, requests } = packet;
+        let Packet { lab, to, arrival, accepts_replies, events, requests, logged_seq } = packet;
         self.load_or_create(&lab, &to, Origin::Message).await?;
         let id = arrival.id.clone();
         let (turn, ordinal, replies, report) = self.with_running(|stored| {
@@ -201,6 +206,9 @@ impl<M: ObjectType + 'static> MachineObject<M> {
                 return Err(Problem::Unavailable(Unavailable::Down));
             }
             stored.used.requests += 1 + requests.unwrap_or(0);
+            if let Some(local_seq) = logged_seq {
+                stored.unsent.acknowledge_logged(&to.to_string(), local_seq);
+            }
             let received_batch = stored.queue_foreign_events(events)?;
             let only_sends = turn.only_sends();
             let replies = if accepts_replies {

@@ -5,6 +5,9 @@
 //!
 //! The queue is stored in the object's row, which most turns write anyway. Acknowledged events are
 //! removed by the next write, so a crash may send them again.
+//!
+//! Events that were piggybacked on a response stay queued, because the caller may crash before it
+//! reports them. The caller's next message says whether it has.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
@@ -30,6 +33,8 @@ struct Batch {
     ordinal: u64,
     /// Never empty.
     events: Vec<RawEvent>,
+    /// The node and `local_seq` of the last event.
+    last: (String, u64),
 }
 
 impl Batch {
@@ -88,30 +93,33 @@ impl UnsentEvents {
 
     /// Serializes and queues events. Returns their batch ordinal if any were new.
     pub(super) fn write(&mut self, events: &[TraceEvent]) -> Result<Option<u64>, Problem> {
-        let mut new = Vec::with_capacity(events.len());
+        let (mut new, mut last) = (Vec::with_capacity(events.len()), None);
         for event in events {
-            if self.is_new(event.node.to_string(), event.local_seq) {
+            let node = event.node.to_string();
+            if self.is_new(&node, event.local_seq) {
                 new.push(to_raw_value(event)?);
+                last = Some((node, event.local_seq));
             }
         }
-        Ok(self.push_batch(new))
+        Ok(last.map(|last| self.push_batch(new, last)))
     }
 
     /// Like [`Self::write`], for events that are already serialized.
     pub(super) fn add(&mut self, events: Vec<RawEvent>) -> Result<Option<u64>, Problem> {
-        let mut new = Vec::with_capacity(events.len());
+        let (mut new, mut last) = (Vec::with_capacity(events.len()), None);
         for event in events {
             let Clock { node, local_seq, .. } = serde_json::from_str(event.get())?;
-            if self.is_new(node.into_owned(), local_seq) {
+            if self.is_new(&node, local_seq) {
+                last = Some((node.into_owned(), local_seq));
                 new.push(event);
             }
         }
-        Ok(self.push_batch(new))
+        Ok(last.map(|last| self.push_batch(new, last)))
     }
 
-    fn is_new(&mut self, node: String, local_seq: u64) -> bool {
+    fn is_new(&mut self, node: &str, local_seq: u64) -> bool {
         // Each browser tab numbers its own notes, so only an exact match is a duplicate.
-        let node = if node == LAB_NODE { format!("{node} {local_seq}") } else { node };
+        let node = if node == LAB_NODE { format!("{node} {local_seq}") } else { node.to_owned() };
         let is_new = self.high_water_marks.get(&node).is_none_or(|top| local_seq > *top);
         if is_new {
             self.high_water_marks.insert(node, local_seq);
@@ -119,13 +127,10 @@ impl UnsentEvents {
         is_new
     }
 
-    fn push_batch(&mut self, events: Vec<RawEvent>) -> Option<u64> {
-        if events.is_empty() {
-            return None;
-        }
+    fn push_batch(&mut self, events: Vec<RawEvent>, last: (String, u64)) -> u64 {
         self.last_ordinal += 1;
-        self.batches.push_back(Batch { ordinal: self.last_ordinal, events });
-        Some(self.last_ordinal)
+        self.batches.push_back(Batch { ordinal: self.last_ordinal, events, last });
+        self.last_ordinal
     }
 
     /// The ordinal of the newest batch.
@@ -184,6 +189,21 @@ impl UnsentEvents {
             self.batches.pop_front();
         }
     }
+
+    /// The `local_seq` of the last event of `node` that went through this queue, provided that the
+    /// lab has acknowledged the whole queue.
+    pub(super) fn logged_seq(&self, node: &str) -> Option<u64> {
+        self.high_water_marks.get(node).copied().filter(|_| self.batches.is_empty())
+    }
+
+    /// Drops the batches up to this object's own event `local_seq`, which another object has
+    /// reported. An event never leaves without the batches before it, so those are logged too.
+    pub(super) fn acknowledge_logged(&mut self, own_node: &str, local_seq: u64) {
+        let is_logged = |batch: &&Batch| batch.last.0 == own_node && batch.last.1 <= local_seq;
+        if let Some(batch) = self.batches.iter().rfind(is_logged) {
+            self.acknowledge(batch.ordinal);
+        }
+    }
 }
 
 #[cfg(test)]
@@ -237,6 +257,22 @@ mod tests {
             add(&mut unsent, &[event(local_seq)]);
         }
         assert!(unsent.to_piggyback(None).is_none(), "a long backlog is reported directly");
+    }
+
+    #[test]
+    fn piggybacked_events_stay_queued_until_the_caller_has_reported_them() {
+        let (mut callee, mut caller) = (UnsentEvents::default(), UnsentEvents::default());
+        add(&mut callee, &[event(1), event(2)]);
+        let batch = caller.add(callee.to_piggyback(None).unwrap()).unwrap().unwrap();
+        add(&mut callee, &[event(3)]);
+        assert_eq!(caller.logged_seq("client/A"), None);
+        caller.acknowledge(batch);
+        assert_eq!(caller.logged_seq("client/A"), Some(2));
+        callee.acknowledge_logged("client/B", 2);
+        callee.acknowledge_logged("client/A", 1);
+        assert_eq!(numbers(&callee.all()), [1, 2, 3]);
+        callee.acknowledge_logged("client/A", 2);
+        assert_eq!(numbers(&callee.all()), [3]);
     }
 
     #[test]

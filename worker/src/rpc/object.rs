@@ -54,6 +54,9 @@ pub(crate) struct Packet {
     /// The sender's unreported request count, which would otherwise need a report of its own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) requests: Option<u64>,
+    /// The lab has the recipient's events up to this `local_seq`, so the recipient can drop them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) logged_seq: Option<u64>,
 }
 
 /// The recipient's confirmation of a [`Packet`].

@@ -47,6 +47,7 @@ fn report_json() -> String {
 fn deliver() -> ObjectCall {
     ObjectCall::Deliver(Box::new(Packet {
         requests: None,
+        logged_seq: None,
         lab: "x".to_owned(),
         to: node("account/a"),
         arrival: arrival(),
