@@ -12,8 +12,9 @@
 //! | [`problem`] | API errors |
 //! | [`runtime`] | Wrappers around the Workers runtime |
 //!
-//! Two scripts do what the `worker` crate cannot. `entry.js` enables RPC and fails the requests
-//! that a panic leaves open. `runtime/crash.js` aborts an object.
+//! Three scripts do what the `worker` crate cannot. `entry.js` enables RPC and fails the requests
+//! that a panic leaves open. `runtime/crash.js` aborts an object, and `runtime/text_decoder.js`
+//! speeds up the strings that leave Rust.
 //!
 //! Input must never cause a panic, because a panic resets every Durable Object in the isolate.
 //! Return a `Result`, avoid indexing, and never hold a borrow across an `await`.

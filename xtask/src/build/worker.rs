@@ -110,13 +110,15 @@ fn strip_names(project: &Project, wasm: &Path) -> Result<()> {
 fn add_entry(project: &Project, folder: &Path) -> Result<()> {
     fs::rename(folder.join("index.js"), folder.join("program.js"))?;
     fs::copy(project.path("worker/src/entry.js"), folder.join("entry.js"))?;
+    fs::copy(project.path("worker/src/runtime/text_decoder.js"), folder.join("text_decoder.js"))?;
     let mut command = project.command(project.node_bin("esbuild"));
     command
         .current_dir(folder)
         .args(["entry.js", "--bundle", "--format=esm", "--outfile=index.js", "--log-level=warning"])
-        .args(["--external:cloudflare:workers", "--external:./index_bg.wasm"]);
+        .args(["--external:cloudflare:workers", "--external:./index_bg.wasm"])
+        .args(["--external:node:buffer", "--inject:./text_decoder.js"]);
     progress::run(project, "worker: entry", &mut command)?;
-    for part in ["entry.js", "program.js"] {
+    for part in ["entry.js", "text_decoder.js", "program.js"] {
         fs::remove_file(folder.join(part))?;
     }
     install::remove(&folder.join("worker"))
