@@ -268,3 +268,9 @@ test("a log has 20,000 events, then everything that adds to it is refused", { ti
   await socket.close();
   assert.equal((await lab.call("DELETE", "")).status, 200);
 });
+
+test("a page of the log has the events' stored text, which is not decoded on its way out", async () => {
+  const lab = await Lab.create(holder.server);
+  const { text } = await lab.call("GET", "/events");
+  assert.match(text, /^\{"events":\[\{"seq":1,"at_ms":/);
+});

@@ -120,9 +120,10 @@ impl LabObject {
             };
             let more = next_after < stored.log.last_seq;
             let detail = stored.past_end_hint(after);
-            // The events are JSON already, and decoding them would cost CPU time.
+            // The events are JSON already. `ApiResponse::json` would decode them, which is slow.
             let events = RawValue::from_string(events)?;
-            Ok(ApiResponse::json(&EventsPage { events, next_after, more, detail }))
+            let page = EventsPage { events, next_after, more, detail };
+            Ok(ApiResponse::ok(serde_json::to_string(&page)?))
         })
     }
 
