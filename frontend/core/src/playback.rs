@@ -29,6 +29,7 @@ pub mod money;
 mod names;
 mod object;
 mod own_script;
+mod pace;
 pub mod rejection;
 pub mod snapshot;
 mod staging;

@@ -8,17 +8,10 @@
 use frontend_core::playback::Playback;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::trace::{Marker, TraceKind};
 
 use super::{CursorTarget, LabView};
 use crate::browser::screen::prefers_reduced_motion;
 
-/// How long an event is shown at normal speed.
-const MESSAGE_MS: f64 = 620.0;
-const DECISION_MS: f64 = 520.0;
-const OTHER_MS: f64 = 380.0;
-/// For a rejection or violation: the message animation plus reading time.
-const DECISIVE_MS: f64 = 2_600.0;
 /// Playback speeds up when the backlog exceeds this many events.
 const BACKLOG_THRESHOLD: usize = 14;
 /// The maximum lookahead when counting the backlog.
@@ -179,7 +172,7 @@ impl LabView {
     fn is_skipped(self, cursor: usize) -> bool {
         self.playback.with_untracked(|log| {
             let index = cursor - 1;
-            display_ms(log, index) == 0.0 || (prefers_reduced_motion() && !log.is_decisive(index))
+            log.display_ms(index) == 0 || (prefers_reduced_motion() && !log.is_decisive(index))
         })
     }
 
@@ -190,37 +183,14 @@ impl LabView {
             if let Some(drain_ms) = log.drain_ms(cursor - 1) {
                 return drain_ms as f64;
             }
+            let display_ms = log.display_ms(cursor - 1) as f64 * pace;
             if log.is_decisive(cursor - 1) {
-                return DECISIVE_MS * pace;
+                return display_ms;
             }
             let waiting = (cursor..goal).take(BACKLOG_MAX);
-            let n_waiting = waiting.filter(|index| display_ms(log, *index) > 0.0).count();
+            let n_waiting = waiting.filter(|index| log.display_ms(*index) > 0).count();
             let speedup = (n_waiting as f64 / BACKLOG_THRESHOLD as f64).max(1.0);
-            display_ms(log, cursor - 1) * pace / speedup
+            display_ms / speedup
         })
-    }
-}
-
-/// The base display time of an event, or 0 to skip it.
-fn display_ms(log: &Playback, index: usize) -> f64 {
-    let Some(event) = log.event(index) else { return 0.0 };
-    if log.is_decisive(index) {
-        return DECISIVE_MS;
-    }
-    match &event.kind {
-        TraceKind::LabCreated | TraceKind::ObjectAdded { .. } | TraceKind::RulesChanged { .. } => {
-            0.0
-        }
-        kind if kind.is_time_marker() => log.drain_ms(index).unwrap_or(0) as f64,
-        kind if matches!(kind.marker(), Some(Marker::Step { .. } | Marker::Variant(_))) => 0.0,
-        // A message is animated when it is delivered or held.
-        TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0.0,
-        TraceKind::RequestSent { .. } | TraceKind::MessageDelivered { .. } => MESSAGE_MS,
-        // An ordinary response shares the row of its request, so there is no arrow to wait for.
-        TraceKind::ReplyReceived { .. }
-        | TraceKind::AlarmFired { .. }
-        | TraceKind::BeliefGained { .. } => OTHER_MS / 2.0,
-        _ if event.decided_by.is_some() => DECISION_MS,
-        _ => OTHER_MS,
     }
 }
