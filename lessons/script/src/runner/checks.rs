@@ -4,7 +4,7 @@ use core::fmt;
 use std::rc::Rc;
 
 use protocol::ids::ObjectKind;
-use protocol::invariant::{Checkers, Invariant, Violation};
+use protocol::invariant::{Invariant, Violation};
 use protocol::object::Reply;
 use protocol::trace::{TraceEvent, TraceKind};
 use serde_json::{Map, Value as Json};
@@ -220,12 +220,14 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// `expected` is one invariant and whether it must hold. Without it, all of them must.
     fn compare_invariants(&self, expected: Option<(Invariant, bool)>) -> (bool, String) {
-        let mut checkers = Checkers::with(expected.map(|(wanted, _)| wanted).as_slice());
-        self.log.iter().for_each(|event| checkers.observe(event));
+        let logged = self.log.checkers(expected.map(|(wanted, _)| wanted));
         // An assertion in the last step comes before the logged end.
-        if let Some(last) = self.log.last().filter(|_| self.is_due_to_end()) {
+        let ended = self.log.last().filter(|_| self.is_due_to_end()).map(|last| {
+            let mut checkers = logged.clone();
             checkers.observe(&TraceEvent { kind: TraceKind::RunEnded, ..last.clone() });
-        }
+            checkers
+        });
+        let checkers = ended.as_ref().unwrap_or(&logged);
         let violations = checkers.violations().iter().filter(|violation| {
             violation.breach.as_ref().is_none_or(|it| checkers.stands_after(it, usize::MAX))
         });

@@ -1,11 +1,14 @@
-//! The events that the runner has read, with an index of each object's latest state.
+//! The events that the runner has read, with an index of each object's latest state and the
+//! invariants' verdicts.
 //!
-//! A script can ask for that state after every command, so a scan of the log would be quadratic.
+//! A script can ask for those after every command, so a scan of the log would be quadratic.
 
+use std::cell::{RefCell, RefMut};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 
 use protocol::ids::NodeId;
+use protocol::invariant::{Checkers, Invariant};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 #[derive(Default)]
@@ -15,6 +18,8 @@ pub(super) struct Log {
     records: BTreeMap<NodeId, usize>,
     /// The shards that are in the middle of a batch.
     working: BTreeSet<NodeId>,
+    /// The checkers for each opt-in invariant and for the rest, and how many events they have seen.
+    checkers: RefCell<BTreeMap<Option<Invariant>, (Checkers, usize)>>,
 }
 
 impl Log {
@@ -37,6 +42,18 @@ impl Log {
     /// The object's latest durable record.
     pub(super) fn record(&self, object: &NodeId) -> Option<&ObjectRecord> {
         self.events[*self.records.get(object)?].record.as_ref()
+    }
+
+    /// Checkers that have seen the whole log, and that include `wanted` even if it is opt-in.
+    pub(super) fn checkers(&self, wanted: Option<Invariant>) -> RefMut<'_, Checkers> {
+        let opt_in = wanted.filter(|it| it.is_opt_in());
+        RefMut::map(self.checkers.borrow_mut(), |all| {
+            let (checkers, n_seen) =
+                all.entry(opt_in).or_insert_with(|| (Checkers::with(opt_in.as_slice()), 0));
+            self.events[*n_seen..].iter().for_each(|event| checkers.observe(event));
+            *n_seen = self.events.len();
+            checkers
+        })
     }
 
     pub(super) fn is_working(&self, object: &NodeId) -> bool {
