@@ -132,14 +132,12 @@ test("a lesson's Mermaid export has the names and the labels on screen", () =>
 
 /** Runs in the page. */
 function watchWasmMemory() {
-  for (const name of ["instantiate", "instantiateStreaming"]) {
-    const original = WebAssembly[name];
-    WebAssembly[name] = async (...args) => {
-      const result = await original(...args);
-      globalThis.wasmMemory ??= (result.instance ?? result).exports.memory;
-      return result;
-    };
-  }
+  const original = WebAssembly.instantiateStreaming;
+  WebAssembly.instantiateStreaming = async (...args) => {
+    const result = await original(...args);
+    globalThis.wasmMemory ??= result.instance.exports.memory;
+    return result;
+  };
 }
 
 // A round has five events, so the larger case all but fills the log.
@@ -174,6 +172,45 @@ for (const nRounds of sweep([400, 3_990])) {
       assert.ok(statSync(file).size < size, "a large recording continues with changes");
     }));
 }
+
+test("a slow import or export shows its progress, and can be canceled", () =>
+  browser.visit({}, async (page) => {
+    const event = (seq) => ({ seq, at_ms: 1, node: "lab", lamport: 1, local_seq: seq, kind: "noted", text: "Hello" });
+    const events = Array.from({ length: 20_000 }, (_, index) => event(index + 1));
+    const buffer = Buffer.from(JSON.stringify({ recording: 1, events }));
+    const open = () => page.getByLabel("Open a recording").setInputFiles({ name: "a.json", mimeType: "", buffer });
+    /** Makes every event seem to take this long. */
+    const setEventMs = (ms) =>
+      page.evaluate((step) => {
+        let extraMs = performance.now() - Performance.prototype.now.call(performance);
+        performance.now = () => Performance.prototype.now.call(performance) + (extraMs += step);
+      }, ms);
+    const cancel = async (scope, title) => {
+      const progress = scope.getByText(new RegExp(`${title}… [\\d,]+ events so far`));
+      await progress.waitFor();
+      await scope.getByRole("button", { name: "Cancel" }).click();
+      await progress.waitFor({ state: "detached" });
+    };
+    await page.goto("/labs");
+    await page.locator("#shell").waitFor({ state: "detached" });
+    await setEventMs(200);
+    await open();
+    await cancel(page, "Importing");
+    await sees(page, "You canceled the import.");
+
+    await setEventMs(0);
+    await open();
+    await sees(page, "Event 20000 of 20000");
+    const downloads = [];
+    page.on("download", (file) => downloads.push(file.suggestedFilename()));
+    await page.getByTestId("share").click();
+    await setEventMs(200);
+    await button(page, "Recording").click();
+    await cancel(page.getByRole("dialog"), "Exporting");
+    await setEventMs(0);
+    await Promise.all([page.waitForEvent("download"), button(page, "Mermaid").click()]);
+    assert.equal(downloads.length, 1, "the canceled export saved nothing");
+  }));
 
 test("a file opens in the encoding of its byte-order mark, and invalid text is rejected", () =>
   browser.visit({}, async (page) => {

@@ -6,6 +6,7 @@ pub(crate) mod documents;
 pub(crate) mod files;
 pub(crate) mod focus;
 pub(crate) mod history;
+pub(crate) mod long_run;
 pub(crate) mod prerendered;
 pub(crate) mod screen;
 pub(crate) mod scroll;

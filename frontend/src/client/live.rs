@@ -2,7 +2,7 @@
 //!
 //! Both backends serve the same calls in real time, so a lesson cannot tell them apart.
 
-pub(crate) mod fast_forward;
+mod fast_forward;
 mod in_browser;
 pub(crate) mod log;
 mod lifecycle;

@@ -9,10 +9,10 @@ use super::icon::Icon;
 use super::inline_code::with_code;
 use super::polling_notice::PollingNotice;
 use crate::browser::focus::focus_in_place;
+use crate::browser::long_run::{Activity, long_runs};
 use crate::browser::storage;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::client::lab_view::{LabError, LabView, Mode};
-use crate::client::live::fast_forward::long_run;
 use crate::client::retry;
 use crate::client::socket::ConnectionState;
 use crate::session::Session;
@@ -63,12 +63,8 @@ pub(crate) fn Notices(
     let error = move || {
         lab_view.lab_error.get().map(|error| error_notice(lab_view, error, on_retry, on_simulate))
     };
-    let is_long = Memo::new(move |_| long_run().read().is_some());
-    let wait = move || match (is_long.get(), is_queued.get()) {
-        (true, _) => Some(simulating()),
-        (_, is_queued) => is_queued.then(queued),
-    };
-    view! { <div class="notices">{connection_notice} {error} {wait}</div> }
+    let queued = move || is_queued.get().then(queued);
+    view! { <div class="notices">{connection_notice} {error} {long_run_notice()} {queued}</div> }
 }
 
 /// [`Notices`] for a page that runs a script.
@@ -108,17 +104,31 @@ fn queued() -> AnyView {
     .into_any()
 }
 
-fn simulating() -> AnyView {
-    let cancel = |()| long_run().update(|run| run.iter_mut().for_each(|it| it.is_canceled = true));
-    let n_events = || long_run().get().map(|run| count(run.n_events as usize, "event"));
-    view! {
-        <div class="notice" data-kind="amber" data-long-run="">
-            // The count changes too often for a screen reader, so it is outside the status.
-            <p><b role="status">"Simulating…"</b>" "{n_events}" so far."</p>
-            {action_button("Cancel", Callback::new(cancel))}
-        </div>
-    }
-    .into_any()
+/// The progress of the page's newest long run, if it has one.
+pub(crate) fn long_run_notice() -> AnyView {
+    let newest = || long_runs().read().last().copied();
+    let activity = Memo::new(move |_| newest().map(|run| run.activity));
+    let notice = move |activity| {
+        let title = match activity {
+            Activity::Simulating => "Simulating…",
+            Activity::Importing => "Importing…",
+            Activity::Exporting => "Exporting…",
+        };
+        let n_events = move || newest().map(|run| count(run.n_events, "event"));
+        let cancel = |()| {
+            if let Some(run) = long_runs().write().last_mut() {
+                run.is_canceled = true;
+            }
+        };
+        view! {
+            <div class="notice" data-kind="amber" data-long-run="">
+                // The count changes too often for a screen reader, so it is outside the status.
+                <p><b role="status">{title}</b>" "{n_events}" so far."</p>
+                {action_button("Cancel", Callback::new(cancel))}
+            </div>
+        }
+    };
+    (move || activity.get().map(notice)).into_any()
 }
 
 fn retrying() -> AnyView {

@@ -11,6 +11,8 @@ use wasm_bindgen_futures::spawn_local;
 use super::diagram::whole;
 use super::icon::Icon;
 use super::keys::Dialog;
+use super::notice::long_run_notice;
+use crate::browser::long_run::{Activity, Canceled, Slices};
 use crate::browser::storage;
 use crate::chunks::lazy_view;
 use crate::client::lab_view::LabView;
@@ -110,53 +112,64 @@ pub(crate) fn SharePanel(
         false => Some(encoded.get()?.excess? + " Export the script or an image instead."),
     });
     let status = RwSignal::new("");
-    let save = move |extension: &'static str, mime_type: &'static str, bytes: &[u8]| {
-        let name = file::slugify(&title.get_untracked());
-        file::save(&format!("{name}.{extension}"), mime_type, bytes);
-        status.set("");
+    // A long export can outlive the dialog, so it reads the title before it starts.
+    let save = move |title: &str, extension: &str, mime_type: &str, bytes: &[u8]| {
+        file::save(&format!("{}.{extension}", file::slugify(title)), mime_type, bytes);
+        status.try_set("");
     };
     let image_error =
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let image_fragment = move || async move {
+        status.set("Drawing the image…");
         let Some(scenario) = scenario else {
-            let write = |log: &Playback| recording_json(&title.get_untracked(), log);
-            return recording::embed(&lab_view.playback.try_with_untracked(write)?).await;
+            let json = recording_json(&title.get_untracked(), lab_view).await;
+            return Ok(recording::embed(&json.inspect_err(|_| _ = status.try_set(""))?).await);
         };
-        Some(scenario.try_get_untracked()?.into_drawn().fragment().await?.text)
+        let fragment = scenario.get_untracked().into_drawn().fragment().await;
+        Ok(fragment.map(|fragment| fragment.text))
     };
     let on_svg = Callback::new(move |()| {
         spawn_local(async move {
-            let (title, fragment) = (title.get_untracked(), image_fragment().await);
+            let title = title.get_untracked();
+            let Ok::<_, Canceled>(fragment) = image_fragment().await else { return };
             match whole::while_drawn(image::svg(&title, fragment.as_deref())).await {
-                Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
-                None => status.set(image_error),
+                Some(text) => save(&title, "svg", "image/svg+xml", text.as_bytes()),
+                None => _ = status.try_set(image_error),
             }
         });
     });
     let on_png = Callback::new(move |()| {
         spawn_local(async move {
-            let (title, fragment) = (title.get_untracked(), image_fragment().await);
+            let title = title.get_untracked();
+            let Ok(fragment) = image_fragment().await else { return };
             match whole::while_drawn(image::png(&title, fragment.as_deref())).await {
-                Some(bytes) => save("png", "image/png", &bytes),
-                None => status.set(image_error),
+                Some(bytes) => save(&title, "png", "image/png", &bytes),
+                None => _ = status.try_set(image_error),
             }
         });
     });
-    let export_log = move |extension: &'static str,
-                           mime_type,
-                           write: fn(&str, &Playback) -> String| {
-        Callback::new(move |()| {
-            let text = lab_view.playback.with_untracked(|log| write(&title.get_untracked(), log));
-            save(extension, mime_type, text.as_bytes());
-        })
-    };
-    let on_recording = export_log("json", "application/json", recording_json);
+    let on_recording = Callback::new(move |()| {
+        spawn_local(async move {
+            let title = title.get_untracked();
+            if let Ok(text) = recording_json(&title, lab_view).await {
+                save(&title, "json", "application/json", text.as_bytes());
+            }
+        });
+    });
+    let export_log =
+        move |extension: &'static str, mime_type, write: fn(&str, &Playback) -> String| {
+            Callback::new(move |()| {
+                let title = title.get_untracked();
+                let text = lab_view.playback.with_untracked(|log| write(&title, log));
+                save(&title, extension, mime_type, text.as_bytes());
+            })
+        };
     let on_transcript = export_log("transcript.txt", "text/plain;charset=utf-8", transcript::text);
     let on_mermaid = export_log("mmd", "text/plain;charset=utf-8", sequence_diagram);
     let on_script = Callback::new(move |()| {
         if let Some(scenario) = scenario {
             let text = scenario.with_untracked(|scenario| scenario.text.replace('\0', "\u{fffd}"));
-            save("txt", "text/plain;charset=utf-8", text.as_bytes());
+            save(&title.get_untracked(), "txt", "text/plain;charset=utf-8", text.as_bytes());
         }
     });
     let file = |name: &'static str,
@@ -210,13 +223,17 @@ pub(crate) fn SharePanel(
                 </ul>
                 <Show when=has_link><Embed url=embed_url title /></Show>
             </details>
+            {long_run_notice()}
             <p class="small" role="status">{status}</p>
         </section>
     }
 }
 
-fn recording_json(title: &str, log: &Playback) -> String {
-    recording::write(title, log.events())
+async fn recording_json(title: &str, lab_view: LabView) -> Result<String, Canceled> {
+    // A copy, because a live lab's log grows between the slices.
+    let log = lab_view.playback.get_untracked();
+    let slices = Slices::new(Activity::Exporting);
+    recording::write(title, &log, &async |n_events| slices.pause(n_events).await).await
 }
 
 /// The diagram on screen has its step's names and labels, which the log lacks.

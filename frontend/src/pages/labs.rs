@@ -35,6 +35,7 @@ use crate::components::diagram::selection::{self, Selection};
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
+use crate::components::notice::long_run_notice;
 use crate::components::share_dialog::Share;
 use crate::components::stake::{Stake, Why};
 use crate::components::tabs::{Tab, Tabs};
@@ -67,6 +68,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                         <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
                     </p>
                     {move || problem.get().map(error_alert)}
+                    {long_run_notice()}
                     <ol class="cards sketched" inner_html=prerendered::part("steps")></ol>
                 </main>
                 <nav id="docs-menu" aria-label="Build" inner_html=prerendered::part("menu")></nav>

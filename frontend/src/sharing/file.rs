@@ -4,9 +4,10 @@ use js_sys::{Array, Uint8Array};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, BlobPropertyBag, File, HtmlElement, Url};
 
-use super::recording::Recording;
+use super::recording::{Pause, Recording};
 use super::{image, recording};
 use crate::browser::files;
+use crate::browser::long_run::{Activity, Slices};
 
 /// The contents of a file that the sandbox can open.
 pub(crate) enum ImportedFile {
@@ -61,29 +62,33 @@ pub(crate) async fn open(file: File) -> Result<ImportedFile, String> {
             "This file exceeds the 500 MB limit. Choose a file exported from Fencepost.".to_owned()
         );
     }
+    let slices = Slices::new(Activity::Importing);
+    let pause = async |n_events| slices.pause(n_events).await;
     let head = file.slice_with_i32_and_i32(0, image::PNG_SIGNATURE.len() as i32);
-    let imported = match files::bytes(head.as_ref().unwrap_or(&file)).await? == image::PNG_SIGNATURE {
+    let imported = match files::bytes(head.as_ref().unwrap_or(&file)).await? == image::PNG_SIGNATURE
+    {
         true => ImportedFile::Fragment(image::fragment_in_png(&files::bytes(&file).await?)?),
-        false => read(files::text(&file).await.map_err(|problem| {
-            format!(
-                "{problem} The sandbox opens scripts, recordings and images exported from Fencepost."
-            )
-        })?)?,
+        false => {
+            let advice =
+                "The sandbox opens scripts, recordings and images exported from Fencepost.";
+            let text = files::text(&file).await.map_err(|problem| format!("{problem} {advice}"))?;
+            read(text, &pause).await?
+        }
     };
     if let ImportedFile::Fragment(embedded) = &imported
-        && let Some(recording) = recording::extract(embedded, SIZE_MAX as usize).await
+        && let Some(recording) = recording::extract(embedded, SIZE_MAX as usize, &pause).await
     {
         return recording.map(ImportedFile::Recording);
     }
     Ok(imported)
 }
 
-fn read(text: String) -> Result<ImportedFile, String> {
+async fn read(text: String, pause: &impl Pause) -> Result<ImportedFile, String> {
     if image::is_svg(&text) {
         return image::fragment_in_svg(&text).map(ImportedFile::Fragment);
     }
     if text.trim_start().starts_with('{') {
-        return recording::read(&text).map(ImportedFile::Recording);
+        return recording::read(&text, pause).await.map(ImportedFile::Recording);
     }
     if text.len() > SCRIPT_BYTES_MAX {
         return Err("This script exceeds the 64 MB limit. Choose a smaller one.".to_owned());
@@ -103,10 +108,12 @@ fn read(text: String) -> Result<ImportedFile, String> {
 
 #[cfg(test)]
 mod tests {
+    use futures_util::FutureExt as _;
+
     use super::*;
 
     fn read(text: &str) -> Result<ImportedFile, String> {
-        super::read(text.to_owned())
+        super::read(text.to_owned(), &async |_| Ok(())).now_or_never().unwrap()
     }
 
     /// The editor then shows the line with the error.
@@ -124,7 +131,8 @@ mod tests {
             assert!(matches!(read(text), Ok(ImportedFile::Script(it)) if it == text));
         }
         let log = frontend_core::test_logs::lesson("the-paused-holder", "strict");
-        let file = recording::write("<svg>\u{b}\0", log.events());
+        let file = recording::write("<svg>\u{b}\0", &log, &async |_| Ok(())).now_or_never();
+        let file = file.unwrap().unwrap();
         assert!(
             matches!(read(&file), Ok(ImportedFile::Recording(it)) if it.title == "<svg>\u{b}\0")
         );

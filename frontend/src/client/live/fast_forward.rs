@@ -8,30 +8,11 @@ use std::collections::BTreeSet;
 
 use frontend_core::wording::thousands;
 use gloo_timers::callback::Timeout;
-use leptos::prelude::*;
 
-use crate::browser::clock::uptime_ms;
+use crate::browser::long_run::{Activity, Slices};
 
-/// How long the simulator may keep the page's thread.
-const SLICE_MS: f64 = 100.0;
-/// The progress of a shorter run would only flash.
-const QUIET_MS: f64 = 700.0;
 /// The most events that timers can log during one command. Alarms that retry never stop by themselves.
 const TIMER_EVENTS_MAX: u64 = 20_000;
-
-/// A fast-forward that has run for long enough to be noticed.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct LongRun {
-    pub(crate) n_events: u64,
-    /// The page sets this to stop it.
-    pub(crate) is_canceled: bool,
-}
-
-/// This page's long run, if it has one.
-pub(crate) fn long_run() -> ArcRwSignal<Option<LongRun>> {
-    thread_local!(static LONG_RUN: ArcRwSignal<Option<LongRun>> = ArcRwSignal::new(None));
-    LONG_RUN.with(Clone::clone)
-}
 
 /// What the lab does while all of its tasks wait.
 #[derive(Debug, PartialEq, Eq)]
@@ -44,9 +25,7 @@ pub(super) enum Next {
 }
 
 pub(super) struct FastForward {
-    /// In the page's uptime, as is the end of the slice.
-    began_ms: f64,
-    slice_end_ms: Cell<f64>,
+    slices: Slices,
     /// The log's length after the latest command.
     n_events_at_command: Cell<u64>,
     /// The wake-up times of the tasks that sleep.
@@ -56,10 +35,8 @@ pub(super) struct FastForward {
 
 impl FastForward {
     pub(super) fn new(n_events: u64) -> Self {
-        let began_ms = uptime_ms();
         Self {
-            began_ms,
-            slice_end_ms: Cell::new(began_ms + SLICE_MS),
+            slices: Slices::new(Activity::Simulating),
             n_events_at_command: Cell::new(n_events),
             wakes_ms: RefCell::default(),
             resume: RefCell::default(),
@@ -81,7 +58,7 @@ impl FastForward {
         n_events: u64,
         on_resume: impl FnOnce() + 'static,
     ) -> Next {
-        if uptime_ms() < self.slice_end_ms.get() && self.problem(n_events).is_none() {
+        if !self.slices.is_used_up() && self.problem(n_events).is_none() {
             return take_next_ms(&mut self.wakes_ms.borrow_mut(), due_ms)
                 .map_or(Next::End, Next::SkipTo);
         }
@@ -91,19 +68,13 @@ impl FastForward {
 
     /// Begins the next slice.
     pub(super) fn resume(&self, n_events: u64) {
-        if uptime_ms() - self.began_ms > QUIET_MS {
-            long_run().update(|run| {
-                let is_canceled = run.is_some_and(|it| it.is_canceled);
-                *run = Some(LongRun { n_events, is_canceled });
-            });
-        }
         self.resume.take();
-        self.slice_end_ms.set(uptime_ms() + SLICE_MS);
+        self.slices.begin_next(n_events as usize);
     }
 
     /// Why the run must stop, if it must.
     pub(super) fn problem(&self, n_events: u64) -> Option<String> {
-        if long_run().get_untracked().is_some_and(|run| run.is_canceled) {
+        if self.slices.is_canceled() {
             return Some("You canceled it.".to_owned());
         }
         (n_events - self.n_events_at_command.get() > TIMER_EVENTS_MAX).then(|| {
@@ -113,12 +84,6 @@ impl FastForward {
                 thousands(TIMER_EVENTS_MAX as usize)
             )
         })
-    }
-}
-
-impl Drop for FastForward {
-    fn drop(&mut self) {
-        long_run().maybe_update(|run| run.take().is_some());
     }
 }
 
