@@ -71,7 +71,7 @@ test("a data folder has one runtime at most, and keeps its labs and its code aft
 
 test("assets come from the cache of compressed files, with their usual headers", LIMIT, async (t) => {
   const { url } = await new Computer(t).serve();
-  const wasm = readdirSync(join(PACKAGE, "page")).find((name) => name.endsWith(".wasm"));
+  const wasm = readdirSync(join(PACKAGE, "page")).find((name) => /^searcher-.*\.wasm$/.test(name));
   const file = readFileSync(join(PACKAGE, "page", wasm));
   const download = async (encoding) => {
     const response = await fetch(`${url}/${wasm}`, { headers: { "accept-encoding": encoding } });

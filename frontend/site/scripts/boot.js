@@ -1,9 +1,9 @@
 // Starts the wasm. esbuild bundles this with wasm-bindgen's output, because the Content Security
 // Policy forbids inline scripts.
 import init, { loadAhead } from "./app.js";
-import { prefetch } from "./fetch_chunk.js";
-import { fetchGzippedWasm } from "./gzipped_wasm.js";
+import { fetchChunk } from "./fetch_chunk.js";
 import "./mirror.js";
+import { prefetch } from "./prefetch.js";
 import { followPresenting } from "./presenting.js";
 import { replaceBy } from "./shell.js";
 import { followTranslations } from "./translation.js";
@@ -20,11 +20,8 @@ addEventListener("prepare-for-offline", () => {
   keepOfflineCopy();
 });
 
-// The build defines IS_DEV.
-const wasm = () => (IS_DEV ? fetchGzippedWasm("/app.wasm") : "/app.wasm");
-
 // Runs the app's `main`, which mounts the page.
-const hasStarted = await replaceBy(() => init({ module_or_path: wasm() }));
+const hasStarted = await replaceBy(() => init({ module_or_path: fetchChunk("/app.wasm") }));
 const isHome = location.pathname === "/";
 
 // The home page's inline styles cover a run. Its inspector and dialogs need the rest.

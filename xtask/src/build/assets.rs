@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use crate::build::bundles::SCRIPTS;
+use crate::build::bundles::{SCRIPTS, read_compressed};
 use crate::build::sheets::{APP, BREAKPOINTS, FONTS, HOME, ROOMS_AND_CHALLENGES};
 use crate::build::{breakpoints, chunks, fonts};
 use crate::fingerprint;
@@ -38,7 +38,7 @@ impl Manifest {
 
     /// Adds the chunks' files. `/NAME.chunk` expands to one preload link per file in a page, and to
     /// a space-separated list in a script.
-    fn add_chunks(&mut self, dist: &Path, bundles: &Path) -> Result<()> {
+    fn add_chunks(&mut self, dist: &Path, bundles: &Path, profile: Profile) -> Result<()> {
         let link = |url: &String| {
             format!(
                 r#"<link rel="preload" href="{url}" as="fetch" fetchpriority="low" crossorigin />"#
@@ -52,7 +52,9 @@ impl Manifest {
             self.0.push((link(&placeholder), urls.iter().map(link).collect()));
             self.0.push((placeholder, urls.join(" ")));
         }
-        files.iter().try_for_each(|file| self.add(dist, file, &fs::read(bundles.join(file))?))
+        files
+            .iter()
+            .try_for_each(|file| self.add(dist, file, &read_compressed(bundles, file, profile)?))
     }
 }
 
@@ -74,14 +76,12 @@ pub(crate) fn write(
     manifest.add(dist, "popover.js", popover_polyfill(project)?.as_bytes())?;
     let early = fs::read_to_string(project.path(SCRIPTS).join("early.js"))?;
     manifest.add(dist, "early.js", manifest.rewrite(&early).as_bytes())?;
-    manifest.add_chunks(dist, bundles)?;
-    // See `gzipped_wasm.js`.
-    let app = if profile == Profile::Dev { "app.wasm.gz" } else { "app.wasm" };
-    for (bundle, wasm) in [("searcher", "searcher.wasm"), ("app", app)] {
-        manifest.add(dist, &format!("{bundle}.wasm"), &fs::read(bundles.join(wasm))?)?;
-        let script = format!("{bundle}.js");
-        let text = manifest.rewrite(&fs::read_to_string(bundles.join(&script))?);
-        manifest.add(dist, &script, text.as_bytes())?;
+    manifest.add_chunks(dist, bundles, profile)?;
+    manifest.add(dist, "app.wasm", &read_compressed(bundles, "app.wasm", profile)?)?;
+    manifest.add(dist, "searcher.wasm", &fs::read(bundles.join("searcher.wasm"))?)?;
+    for script in ["searcher.js", "app.js"] {
+        let text = manifest.rewrite(&fs::read_to_string(bundles.join(script))?);
+        manifest.add(dist, script, text.as_bytes())?;
     }
     manifest.add(dist, "site.js", manifest.rewrite(&site_script(project, profile)?).as_bytes())?;
     let home_styles = format!("<style>{home_css}</style>");

@@ -22,6 +22,7 @@ use crate::setup::tools;
 /// The boot scripts.
 pub(super) const SCRIPTS: &str = "frontend/site/scripts";
 const MINIFY_IMPORTS: &str = "xtask/src/build/imports.mjs";
+const XZ: &str = "xtask/src/build/xz.mjs";
 
 const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
@@ -39,6 +40,7 @@ const SOURCES: &[&str] = &[
     "model-checker",
     SCRIPTS,
     MINIFY_IMPORTS,
+    XZ,
 ];
 
 /// The esbuild options for each platform.
@@ -54,7 +56,7 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
 /// The scripts that the boot scripts import.
 const IMPORTS: [&str; 7] = [
     "shell.js",
-    "gzipped_wasm.js",
+    "prefetch.js",
     "translation.js",
     "mirror.js",
     "presenting.js",
@@ -71,7 +73,7 @@ pub(crate) struct Compiled {
 
 /// Runs cargo if the sources changed. This step needs neither Node nor the build tools.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Compiled> {
-    let digest = Fingerprint::new(concat!(file!(), " 10"))
+    let digest = Fingerprint::new(concat!(file!(), " 11"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.name())
@@ -123,11 +125,7 @@ pub(crate) fn finish(project: &Project, profile: Profile, compiled: Compiled) ->
         })
     };
     in_parallel(work, work)?;
-    if profile == Profile::Dev {
-        let mut gzip = project.command("gzip");
-        gzip.args(["-1", "--keep", "--no-name"]).arg(output.join("app.wasm"));
-        progress::run(project, "app: gzip", &mut gzip)?;
-    }
+    compress(project, profile, &output)?;
     bundle_scripts(project, profile, &staging, &output)?;
     stamp.write()?;
     Ok(output)
@@ -184,6 +182,25 @@ fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Resu
     Ok(())
 }
 
+/// Writes a compressed copy of each of the app's files. See `fetch_chunk.js`.
+fn compress(project: &Project, profile: Profile, folder: &Path) -> Result<()> {
+    let mut command = project.command(if profile == Profile::Dev { "gzip" } else { "node" });
+    match profile {
+        Profile::Dev => command.args(["-1", "--keep", "--no-name"]),
+        Profile::Release => command.arg(project.path(XZ)),
+    };
+    command.current_dir(folder).arg("app.wasm").args(chunks::files(folder)?);
+    progress::run(project, "app: compress", &mut command)?;
+    Ok(())
+}
+
+/// Reads the compressed copy of one of the app's files in `folder`.
+pub(super) fn read_compressed(folder: &Path, file: &str, profile: Profile) -> Result<Vec<u8>> {
+    let extension = if profile == Profile::Dev { "gz" } else { "xz" };
+    let path = folder.join(format!("{file}.{extension}"));
+    fs::read(&path).with_context(|| format!("cannot read {}", path.display()))
+}
+
 /// Bundles each boot script with the generated scripts in `staging`.
 fn bundle_scripts(
     project: &Project,
@@ -199,7 +216,7 @@ fn bundle_scripts(
         command
             .current_dir(staging)
             .args([boot, "--bundle", "--format=esm", super::assets::BROWSER_TARGET])
-            .args(["--log-level=warning", "--legal-comments=none"])
+            .args(["--log-level=warning", "--legal-comments=eof"])
             .args(platform)
             .arg(format!("--define:IS_DEV={}", profile == Profile::Dev))
             .args((profile == Profile::Release).then_some("--minify"))

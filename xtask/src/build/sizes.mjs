@@ -1,6 +1,6 @@
 // Prints compressed sizes as JSON: node sizes.mjs WORKER_BUILD DIST
-// Static assets are uploaded uncompressed, and the server compresses them on the fly. These sizes use
-// gzip at its default level, as `serve` does. Node has gzip built in, so xtask needs no crate for it.
+// The server compresses static assets on the fly, although the app's wasm is compressed already. These sizes
+// use gzip at its default level, as `serve` does. Node has gzip built in, so xtask needs no crate for it.
 import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";

@@ -21,7 +21,8 @@ mkdirSync(folder, { recursive: true });
 cpSync(dist, join(folder, "page"), { recursive: true });
 const { modules } = modulesOf(build);
 for (const { path } of modules) cpSync(join(build, path), join(folder, "worker", path));
-cpSync(programs, join(folder, "player"), { recursive: true, filter: (path) => !/(searcher\.\w+|app\.js)$/.test(path) });
+const isForNode = (/** @type {string} */ path) => !/(searcher\.\w+|app\.js|\.xz)$/.test(path);
+cpSync(programs, join(folder, "player"), { recursive: true, filter: isForNode });
 // The package gets the compiled checker, below, instead of its source.
 const unshipped = ["cli/checker", "cli/tests"].map((path) => join(root, path));
 cpSync(join(root, "cli"), folder, { recursive: true, filter: (path) => !unshipped.includes(path) && !basename(path).startsWith(".") });

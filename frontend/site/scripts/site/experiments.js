@@ -1,6 +1,6 @@
 // Loads the wasm bundle when a reader first runs an article's experiment.
 
-import { prefetch } from "../fetch_chunk.js";
+import { prefetch } from "../prefetch.js";
 import { find } from "./dom.js";
 
 const APP_BUNDLE = "/app.js";
