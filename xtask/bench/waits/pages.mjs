@@ -138,12 +138,13 @@ const labRow = (workload) => ({
 });
 
 /**
- * Exports a filled lab's recording, and passes the file to `use`.
+ * Exports a filled lab, and passes the file to `use`.
+ * @param {string} format
  * @param {number} size
  * @param {Context} context
  * @param {(file: string, events: number) => Promise<{ ms: number, mb?: number }>} [use]
  */
-async function exportRecording(size, context, use) {
+async function exportLab(format, size, context, use) {
   const { lab, events } = await filledLab("writes", size, context);
   const folder = mkdtempSync(join(tmpdir(), "fencepost-bench-"));
   try {
@@ -152,7 +153,7 @@ async function exportRecording(size, context, use) {
       await page.goto(`/labs/${lab}`);
       await drawn(page, events);
       await page.getByRole("button", { name: "Share" }).click();
-      const button = page.getByRole("button", { name: "Recording" });
+      const button = page.getByRole("button", { name: format });
       const download = page.waitForEvent("download");
       return { ms: await time(() => button.click().then(async () => (await download).saveAs(file))) };
     });
@@ -162,10 +163,21 @@ async function exportRecording(size, context, use) {
   }
 }
 
+/**
+ * @param {string} what
+ * @param {string} format The button's label.
+ * @returns {Row}
+ */
+const exportRow = (what, format) => ({
+  name: `Export ${what}, in events`,
+  sizes: EVENTS,
+  measure: (size, context) => exportLab(format, size, context),
+});
+
 /** @type {Row[]} */
 export const PAGE_ROWS = [
   scriptRow("Open a script, in checked writes", [100, 1_000], (size, random) => {
-    const write = (value = random(1e4)) => `A write r v=${value}\nexpect r.v=${value}`;
+    const write = (value = random(1e4)) => `A write r v=${value}\nexpect r.v=${value}\nexpect all invariants hold`;
     return `time held\n${LEASED}A claim r\n${lines(size, write)}`;
   }),
   scriptRow("Open a script that waits, in hours", [4, 40], (size) => `${LEASED}wait ${size}h`),
@@ -186,12 +198,15 @@ export const PAGE_ROWS = [
   ),
   labRow("writes"),
   labRow("transfers"),
-  { name: "Export a recording, in events", sizes: EVENTS, measure: (size, context) => exportRecording(size, context) },
+  exportRow("a recording", "Recording"),
+  exportRow("a transcript", "Transcript"),
+  exportRow("a PNG image", "PNG image"),
+  exportRow("Mermaid", "Mermaid"),
   {
     name: "Import a recording, in events",
     sizes: EVENTS,
     measure: (size, context) =>
-      exportRecording(size, context, (file, events) =>
+      exportLab("Recording", size, context, (file, events) =>
         inBrowser(context, async (page) => {
           await page.goto("/labs");
           await page.locator("#shell").waitFor({ state: "detached" });
