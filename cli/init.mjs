@@ -17,7 +17,7 @@ const LANGUAGES = {
     title: "Rust",
     configs: ["Cargo.toml", "rustfmt.toml"],
     ignored: ["/target"],
-    setup: ["rustup target add wasm32-unknown-unknown", "cargo install worker-build@0.8.7 --locked"],
+    setup: ["rustup target add wasm32-unknown-unknown", "cargo install worker-build@0.10.0 --locked"],
   },
   typescript: { title: "TypeScript", configs: ["tsconfig.json"], ignored: [], setup: [] },
 };

@@ -72,39 +72,48 @@ macro_rules! object {
 
 object!(
     /// Grants one lease and issues its fencing tokens.
-    LeaseAuthority, protocol::lease::LeaseAuthority
+    LeaseAuthority,
+    protocol::lease::LeaseAuthority
 );
 object!(
     /// Stores values and checks the fencing token of each write.
-    FencedResource, protocol::fence::FencedResource
+    FencedResource,
+    protocol::fence::FencedResource
 );
 object!(
     /// The single writer of one shard.
-    ShardCoordinator, protocol::shard::ShardCoordinator
+    ShardCoordinator,
+    protocol::shard::ShardCoordinator
 );
 object!(
     /// A 2PC participant. Holds money, and reserves it while a transaction is in doubt.
-    Account, protocol::transaction::account::Account
+    Account,
+    protocol::transaction::account::Account
 );
 object!(
     /// Coordinates one transaction.
-    TxnCoordinator, protocol::transaction::coordinator::TxnCoordinator
+    TxnCoordinator,
+    protocol::transaction::coordinator::TxnCoordinator
 );
 object!(
     /// One of the independent lock servers in a Redlock quorum.
-    LockServer, protocol::server::LockServer
+    LockServer,
+    protocol::server::LockServer
 );
 object!(
     /// A Paxos Commit acceptor, which stores participants' votes.
-    Acceptor, protocol::transaction::acceptor::Acceptor
+    Acceptor,
+    protocol::transaction::acceptor::Acceptor
 );
 object!(
     /// Stores the Kubernetes Leases that candidates use for leader election.
-    ApiServer, protocol::apiserver::ApiServer
+    ApiServer,
+    protocol::apiserver::ApiServer
 );
 object!(
     /// Plays a third party's API, such as a payment processor.
-    Provider, protocol::provider::Provider
+    Provider,
+    protocol::provider::Provider
 );
 
 /// The event log and registry of one isolated set of objects.

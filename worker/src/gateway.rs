@@ -289,10 +289,4 @@ mod tests {
             assert_eq!(is_crash(action), expected, "{method} {path}");
         }
     }
-
-    #[test]
-    fn the_response_after_a_panic_matches_the_internal_problem() {
-        let failed = Problem::Internal(String::new()).to_json();
-        assert!(include_str!("entry.js").contains(&failed), "{failed}");
-    }
 }

@@ -12,11 +12,11 @@
 //! | [`problem`] | API errors |
 //! | [`runtime`] | Wrappers around the Workers runtime |
 //!
-//! Three scripts do what the `worker` crate cannot. `entry.js` enables RPC and fails the requests
-//! that a panic leaves open. `runtime/crash.js` aborts an object, and `runtime/text_decoder.js`
-//! speeds up the strings that leave Rust.
+//! Three scripts do what the `worker` crate cannot. `entry.js` enables RPC and recovers from a
+//! terminated call. `runtime/crash.js` aborts an object, and `runtime/text_decoder.js` speeds up
+//! the strings that leave Rust.
 //!
-//! Input must never cause a panic, because a panic resets every Durable Object in the isolate.
+//! Input must never cause a panic, because a panic aborts every Durable Object in the isolate.
 //! Return a `Result`, avoid indexing, and never hold a borrow across an `await`.
 #![allow(rustdoc::private_intra_doc_links, reason = "this crate has no public API")]
 

@@ -1,6 +1,5 @@
-// A panic takes the memory of every object in the process with it. None can be reached from
-// outside. Should there be one all the same, the objects go on from what is on their disks. So they
-// do when the platform stops the program in the middle.
+// A panic aborts the isolate, and so does a call that the platform terminates in the middle. No input
+// can cause either, so these tests inject them. Locally, an abort ends the runtime, and Miniflare restarts it.
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,12 +7,11 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 
 import { placesOf, start } from "../server.mjs";
-import { assertNumbered, assertProblem, call, Lab, until } from "./support.mjs";
+import { assertNumbered, call, Lab, until } from "./support.mjs";
 
 /**
- * The Worker, and two more addresses. At one the clock breaks while the program reads it, through the
- * program's own frames: that ends it as a panic does. After the other a lease's next write is cut off
- * with the program's frames on the stack, as by a limit of CPU time, which the local runtime has not.
+ * The Worker, with two more URLs. `/break` makes the clock trap inside Rust's frames, as a panic does.
+ * `/cut-off` terminates a lease's next write inside them, as Cloudflare's CPU limit does.
  */
 const BREAKABLE = `
 import Worker, * as program from "./worker.mjs";
@@ -79,25 +77,37 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("after a panic every object goes on from its disk", async () => {
+const countAborts = () => server.log().split("abortIsolate() called").length - 1;
+
+/** Asserts that a request fails without waiting for its timeout. */
+const assertDropped = (request) => assert.rejects(request, { name: "TypeError", message: "fetch failed" });
+
+/** Asserts that `request` aborts the isolate, and waits for the next one. */
+async function assertAborts(request) {
+  const before = countAborts();
+  await assertDropped(request());
+  await until(() => countAborts() === before + 1, "the log to report the abort");
+  await until(() => call(server, "GET", "/api/health").catch(() => false), "the runtime to restart");
+}
+
+const panic = () => assertAborts(() => call(server, "GET", "/break"));
+
+test("after a panic, every Durable Object recovers from its storage", async () => {
   const lab = await Lab.create(server);
-  const socket = await lab.socket();
-  for (let token = 1; token < 5; token += 1) {
-    const lease = `orders-${token % 2}`;
-    const granted = await lab.acquire({ holder: "A" }, lease);
-    assert.equal(granted.token, Math.ceil(token / 2), "the token goes on");
-    assert.equal((await lab.ask(`leases/${lease}/release`, { token: granted.token })).outcome, "released");
-    assertProblem(await call(server, "GET", "/break"), 500);
-    const nBroken = () => server.log().split("the program ended").length - 1;
-    await until(() => nBroken() === token, "the log to say that it broke");
+  for (let round = 1; round < 5; round += 1) {
+    const lease = `orders-${round % 2}`;
+    const { token } = await lab.acquire({ holder: "A" }, lease);
+    assert.equal(token, Math.ceil(round / 2), "the token continues");
+    assert.equal((await lab.ask(`leases/${lease}/release`, { token })).outcome, "released");
+    await panic();
   }
   const events = await lab.log();
   assertNumbered(events);
   assert.equal(events.filter((event) => event.kind === "lease_granted").length, 4);
-  await socket.reaches(events.length);
+  await (await lab.socket()).reaches(events.length);
 });
 
-test("a request that is open when the program ends is answered", async () => {
+test("a panic fails an open request, and a retry completes its transaction", async () => {
   const lab = await Lab.create(server);
   for (const account of ["a", "b"]) await lab.ask(`accounts/${account}/open`, { balance: 100 });
   await lab.call("PUT", "/delivery", { mode: "manual" });
@@ -105,21 +115,20 @@ test("a request that is open when the program ends is answered", async () => {
     { account: "a", delta: -1 },
     { account: "b", delta: 1 },
   ];
-  let answer;
+  let isOpen = true;
   const body = { legs, vote_within_ms: 60_000 };
-  const asked = lab.call("POST", "/transactions/t/run", body).then((response) => (answer = response));
+  const dropped = assertDropped(lab.call("POST", "/transactions/t/run", body).finally(() => (isOpen = false)));
   const outbox = () => lab.call("GET", "/objects/transaction/t/outbox");
-  await until(async () => (await outbox()).body.messages?.length === 2, "both to be asked");
-  assert.equal(answer, undefined, "nobody has voted yet");
-  assertProblem(await call(server, "GET", "/break"), 500);
-  assertProblem(await asked, 500);
-  // What it had begun is on its disk.
+  await until(async () => (await outbox()).body.messages?.length === 2, "both prepare messages");
+  assert.ok(isOpen, "no participant has voted yet");
+  await panic();
+  await dropped;
   await lab.call("PUT", "/delivery", { mode: "auto" });
   assert.equal((await lab.ask("transactions/t/run", body)).outcome, "committed");
 });
 
 for (const [title, path] of [
-  ["after a call that was cut off in the middle the next one is served", "/cut-off"],
+  ["after a call is terminated in the middle, the next one is served", "/cut-off"],
   ["a call that is terminated with a task pending does not hang the isolate", "/cut-off?pending"],
 ]) {
   test(title, async () => {
@@ -127,7 +136,7 @@ for (const [title, path] of [
     for (let token = 1; token < 4; token += 1) {
       assert.equal((await lab.acquire({ holder: "A" })).token, token);
       await call(server, "POST", path);
-      assertProblem(await lab.call("POST", "/leases/orders/release", { token }), 500);
+      await assertAborts(() => lab.call("POST", "/leases/orders/release", { token }));
       assert.equal((await lab.ask("leases/orders/release", { token })).outcome, "released", "it was still held");
     }
     assertNumbered(await lab.log());

@@ -28,8 +28,6 @@ const HIDDEN_FROM_WASM: &[&str] = &[
     "CARGO_PROFILE_",
     // Settings of worker-build.
     "COREDUMP",
-    "CUSTOM_SHIM",
-    "NO_MINIFY",
     "RUN_TO_COMPLETION",
 ];
 

@@ -1,7 +1,7 @@
 //! Seeded randomness. SplitMix64 gives the same sequence on every platform and in every release.
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+use rand_xoshiro::rand_core::{Rng as _, SeedableRng as _};
 
 use crate::time::{DAY, HOUR, MINUTE, Millis, SECOND};
 

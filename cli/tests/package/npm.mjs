@@ -15,8 +15,8 @@ export const SHELL = IS_WINDOWS
   ? ["powershell", "-NoProfile", "-ExecutionPolicy", "Restricted", "-Command"]
   : ["sh", "-c"];
 
-/** Node 22 ships with npm 10. */
-export const OLDEST_NPM = "npm@10.9.11";
+/** Node 26 ships with npm 11. */
+export const OLDEST_NPM = "npm@11.12.1";
 export const NEWEST_NPM = "npm@12.2.3";
 
 export const NPM = {

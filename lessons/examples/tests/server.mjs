@@ -23,7 +23,7 @@ const modules = [
     path: join(BUILD, "gate.mjs"),
     contents: readFileSync(join(import.meta.dirname, "gate.mjs"), "utf8"),
   },
-  ...readdirSync(BUILD)
+  ...readdirSync(BUILD, { recursive: true })
     .filter((name) => /\.(js|wasm)$/.test(name))
     .map((name) => ({ type: name.endsWith(".js") ? "ESModule" : "CompiledWasm", path: join(BUILD, name) })),
 ];

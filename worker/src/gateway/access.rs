@@ -8,6 +8,7 @@ mod guess_limit;
 
 use core::hint::black_box;
 
+use base16ct::HexDisplay;
 use protocol::api::AccessGranted;
 use sha2::{Digest as _, Sha256};
 use worker::Env;
@@ -60,7 +61,7 @@ fn client_address(request: &Request, env: &Env) -> Result<Option<String>, Proble
 
 /// The SHA-256 hash of a secret and a text, in hexadecimal.
 fn hash(secret: &str, text: &str) -> String {
-    format!("{:x}", Sha256::new().chain_update(secret).chain_update(text).finalize())
+    format!("{:x}", HexDisplay(&Sha256::new().chain_update(secret).chain_update(text).finalize()))
 }
 
 /// The running time does not depend on where the strings differ. An empty string matches nothing.

@@ -50,7 +50,7 @@ impl Built {
 
 /// Builds the Worker if its sources have changed.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
-    let digest = Fingerprint::new(concat!(file!(), " 4"))
+    let digest = Fingerprint::new(concat!(file!(), " 5"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.name())
@@ -86,7 +86,6 @@ pub(super) fn worker_build(project: &Project, profile: Profile, output: &Path) -
     command
         .env("WASM_BINDGEN_BIN", tools::wasm_bindgen(project)?)
         .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
-        .env("ESBUILD_BIN", project.node_bin("esbuild"))
         .args(match profile {
             Profile::Dev => &["--dev"][..],
             Profile::Release => &["--profile", "release"],
@@ -105,7 +104,7 @@ fn strip_names(project: &Project, wasm: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Bundles `entry.js` with worker-build's output, because Wrangler uploads only one script and the
+/// Bundles `entry.js` with worker-build's modules, because Wrangler uploads only one script and the
 /// wasm.
 fn add_entry(project: &Project, folder: &Path) -> Result<()> {
     fs::rename(folder.join("index.js"), folder.join("program.js"))?;
@@ -118,8 +117,9 @@ fn add_entry(project: &Project, folder: &Path) -> Result<()> {
         .args(["--external:cloudflare:workers", "--external:./index_bg.wasm"])
         .args(["--external:node:buffer", "--inject:./text_decoder.js"]);
     progress::run(project, "worker: entry", &mut command)?;
-    for part in ["entry.js", "text_decoder.js", "program.js"] {
+    for part in ["entry.js", "text_decoder.js", "program.js", "index_bg.js"] {
         fs::remove_file(folder.join(part))?;
     }
+    install::remove(&folder.join("snippets"))?;
     install::remove(&folder.join("worker"))
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+use rand_xoshiro::rand_core::{Rng as _, SeedableRng as _};
 
 pub(super) struct Random(RefCell<SplitMix64>);
 

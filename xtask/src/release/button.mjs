@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /** The default in Cloudflare's build image can be older than the package needs. */
-const NODE_VERSION = "24";
+const NODE_VERSION = "26";
 
 const [folder, repository] = process.argv.slice(2);
 

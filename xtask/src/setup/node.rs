@@ -11,8 +11,8 @@ use crate::progress;
 use crate::project::Project;
 use crate::setup::cache;
 
-/// Wrangler's minimum. Must match `engines` in package.json.
-const VERSION_MIN: (u32, u32) = (22, 19);
+/// Must match `engines` in package.json.
+const VERSION_MIN: (u32, u32) = (26, 0);
 /// The newest version on npm for every platform in [`package`].
 const OWN_VERSION: &str = "26.10.0";
 
@@ -84,9 +84,9 @@ mod tests {
     #[test]
     fn reads_versions() {
         assert_eq!(parse("v20.20.2\n"), Some((20, 20)));
-        assert!(parse("v22.19.0") >= Some(VERSION_MIN));
+        assert!(parse("v26.0.0") >= Some(VERSION_MIN));
         assert!(parse("v26.1.0") >= Some(VERSION_MIN));
-        assert!(parse("v22.18.9") < Some(VERSION_MIN));
+        assert!(parse("v25.9.0") < Some(VERSION_MIN));
         assert!(parse("no version") < Some(VERSION_MIN));
         assert!(parse(&format!("v{OWN_VERSION}")) >= Some(VERSION_MIN));
     }

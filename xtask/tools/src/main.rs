@@ -34,8 +34,6 @@ struct Options {
     #[arg(long)]
     keep_lld_exports: bool,
     #[arg(long)]
-    experimental_reset_state_function: bool,
-    #[arg(long)]
     force_enable_abort_handler: bool,
 }
 
@@ -54,7 +52,6 @@ fn main() -> Result<()> {
         .demangle(!options.no_demangle)
         .remove_name_section(options.remove_name_section)
         .keep_lld_exports(options.keep_lld_exports)
-        .reset_state_function(options.experimental_reset_state_function)
         .force_enable_abort_handler(options.force_enable_abort_handler)
         // The official command's default differs from the library's.
         .omit_default_module_path(false)

@@ -93,7 +93,7 @@ pub(super) fn Quickstart(lab: String) -> impl IntoView {
         <h2>"A complete client"</h2>
         <p>
             "Save the code below as " <code>"round.mjs"</code>
-            " and run two instances with different names. It needs Node 18 or later."
+            " and run two instances with different names. It needs Node 26 or later."
         </p>
         <CodeBlock text="NAME=host-1 node round.mjs".to_owned() />
         <details>

@@ -2,6 +2,7 @@
 
 use std::cmp;
 
+use base16ct::HexDisplay;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -47,7 +48,7 @@ pub struct Attempt<'a> {
 impl Attempt<'_> {
     /// The SHA-256 digest of the arguments as JSON.
     pub fn digest(&self) -> String {
-        format!("{:x}", Sha256::digest(self.args.to_string()))
+        format!("{:x}", HexDisplay(&Sha256::digest(self.args.to_string())))
     }
 
     /// The arguments as JSON, and their digest. A record holds either one.

@@ -184,8 +184,8 @@ impl<'a> System<'a> {
             _ if state.must_wait => return Ok(None),
             Move::Run(client, loss) => return self.run(state, client.into(), loss),
             Move::Pause => {
-                for client in 0..self.n_clients() {
-                    after.is_paused[client] |= self.is_working(state, client);
+                for (client, paused) in after.is_paused[..self.n_clients()].iter_mut().enumerate() {
+                    *paused |= self.is_working(state, client);
                 }
                 after.must_wait = after != *state;
             }

@@ -103,44 +103,84 @@ macro_rules! bounded_integer {
 bounded_integer!(
     /// A fencing token, which increases with each grant of a lease. Token 0 is never granted: it is
     /// the initial high-water mark.
-    FencingToken, u64, "u64", 0, MAX_SAFE_INTEGER
+    FencingToken,
+    u64,
+    "u64",
+    0,
+    MAX_SAFE_INTEGER
 );
 bounded_integer!(
     /// A lease's time to live, in milliseconds: 100 ms to 1 h.
-    TtlMs, u64, "u64", 100, 3_600_000
+    TtlMs,
+    u64,
+    "u64",
+    100,
+    3_600_000
 );
 bounded_integer!(
     /// A waiting time, in milliseconds: 0 to 10 min.
-    WaitMs, u64, "u64", 0, 600_000
+    WaitMs,
+    u64,
+    "u64",
+    0,
+    600_000
 );
 bounded_integer!(
     /// A Unix timestamp in milliseconds, compared with the receiver's clock.
-    TimestampMs, u64, "u64", 0, MAX_SAFE_INTEGER
+    TimestampMs,
+    u64,
+    "u64",
+    0,
+    MAX_SAFE_INTEGER
 );
 bounded_integer!(
     /// A nonnegative integer, such as a sequence number or an epoch.
-    Count, u64, "u64", 0, MAX_SAFE_INTEGER
+    Count,
+    u64,
+    "u64",
+    0,
+    MAX_SAFE_INTEGER
 );
 bounded_integer!(
     /// A value that a resource or a shard stores: −(2^53 − 1) to 2^53 − 1.
-    Value, i64, "i64", -(MAX_SAFE_INTEGER as i64), MAX_SAFE_INTEGER as i64
+    Value,
+    i64,
+    "i64",
+    -(MAX_SAFE_INTEGER as i64),
+    MAX_SAFE_INTEGER as i64
 );
 bounded_integer!(
     /// An amount in a request to a provider, in dollars. A refund is negative.
-    Amount, i64, "i64", -1_000_000_000, 1_000_000_000
+    Amount,
+    i64,
+    "i64",
+    -1_000_000_000,
+    1_000_000_000
 );
 bounded_integer!(
     /// A clock offset, in milliseconds: up to one year in either direction.
-    OffsetMs, i64, "i64", -31_536_000_000, 31_536_000_000
+    OffsetMs,
+    i64,
+    "i64",
+    -31_536_000_000,
+    31_536_000_000
 );
 
 bounded_integer!(
     /// The number of operations in a job: 1 to 20.
-    OperationCount, i64, "i64", 1, 20
+    OperationCount,
+    i64,
+    "i64",
+    1,
+    20
 );
 bounded_integer!(
     /// How long an operation keeps a shard busy, in milliseconds: 1 to 500.
-    OperationMs, u64, "u64", 1, 500
+    OperationMs,
+    u64,
+    "u64",
+    1,
+    500
 );
 
 impl From<OperationCount> for Value {
@@ -163,7 +203,11 @@ impl TtlMs {
 
 bounded_integer!(
     /// How long a coordinator waits for votes, in milliseconds: 100 ms to 10 min.
-    VoteWithinMs, u64, "u64", 100, 600_000
+    VoteWithinMs,
+    u64,
+    "u64",
+    100,
+    600_000
 );
 
 /// Why a number was rejected.

@@ -186,7 +186,7 @@ fn a_recomputed_operation_applies_once_if_the_first_attempt_has_an_unknown_outco
                     panic!("the write never reached the store");
                 };
                 let statement = FencedResource::store_query(&input).filter(|_| arrives)?;
-                let response = Some(memory.perform("r", statement)).filter(|_| responds)?;
+                let response = responds.then_some(memory.perform("r", statement))?;
                 step(FencedResource::with_store_response(input, response)).iter().find_map(
                     |effect| match effect {
                         Effect::Reply(reply) => Some(json!(reply)),

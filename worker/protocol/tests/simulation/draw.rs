@@ -1,7 +1,7 @@
 //! A seeded random number generator for reproducible schedules.
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+use rand_xoshiro::rand_core::{Rng as _, SeedableRng as _};
 
 pub struct Rng(SplitMix64);
 

@@ -62,7 +62,7 @@ impl Search<'_> {
         };
         for next in tenures(log, self.end).filter(is_granted) {
             if let Some(previous) = tenures(log, next.start).rfind(|it| it.node == next.node) {
-                self.handover(previous, Some(next).filter(|_| !event.node.is_client()));
+                self.handover(previous, (!event.node.is_client()).then_some(next));
             }
         }
     }

@@ -42,7 +42,7 @@ pub(super) struct Read {
 impl Deposits {
     /// What the client has read in this call, if the other client has changed the balance since.
     pub(in crate::engine::running) fn outdated_read(&self, client: Actor) -> Option<i64> {
-        Some(self.client(client).read?.balance).filter(|_| self.n_missed(client) > 0)
+        (self.n_missed(client) > 0).then_some(self.client(client).read?.balance)
     }
 
     /// How many of the other client's updates have landed since the client's read.

@@ -1,1 +1,0 @@
-//! Empty, because worker-build declares this dependency but never calls it.
