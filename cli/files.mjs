@@ -1,6 +1,6 @@
 // Creates and deletes the CLI's own files, and explains why a folder cannot be written.
 
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, statSync, unlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 
@@ -21,21 +21,15 @@ const CAUSES = {
 };
 
 /**
- * Deletes a file or folder, if it exists.
- *
- * This replaces `rmSync`, which on Windows crashes or does nothing if the path is not ASCII, in Node 23 to 24.13:
- * https://github.com/nodejs/node/issues/61067
+ * Deletes a file or folder, if it exists. Retries with backoff while a file is locked.
  *
  * @param {string} path
  */
 export function deletePath(path, delaysMs = RETRY_DELAYS_MS) {
   try {
-    if (!lstatSync(path).isDirectory()) return unlinkSync(path);
-    for (const name of readdirSync(path)) deletePath(join(path, name), []);
-    rmdirSync(path);
+    rmSync(path, { recursive: true, force: true });
   } catch (error) {
     const { code = "" } = /** @type {NodeJS.ErrnoException} */ (error);
-    if (code === "ENOENT") return;
     if (!BUSY.includes(code) || delaysMs.length === 0) throw error;
     // An exit handler cannot await a timer.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delaysMs[0]);

@@ -25,17 +25,15 @@ import { createWriteStream, existsSync, mkdirSync, mkdtempSync, readdirSync, rea
 import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { finished } from "node:stream/promises";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
 import { withCompressedAssets } from "../cli/serve/compression.mjs";
 import { openDataFolder, tidyDataFolder } from "../cli/serve/data.mjs";
 import { bindDatabases } from "../cli/serve/databases.mjs";
 
-const here = fileURLToPath(import.meta.url);
-const root = resolve(dirname(here), "..");
+const root = resolve(import.meta.dirname, "..");
 
 const CONFIG = join(root, "worker/wrangler.toml");
 
@@ -146,7 +144,7 @@ export class Server {
   /** Starts again on the same state and address; ends what is running first. */
   async restart() {
     if (this.#child) await this.#end("SIGTERM");
-    const child = fork(here, ["--as-child"], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    const child = fork(import.meta.filename, ["--as-child"], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     this.#child = child;
     this.#runtime = null;
     child.on("message", ({ runtime }) => (this.#runtime = runtime ?? this.#runtime));
@@ -393,7 +391,7 @@ async function runAsProgram() {
   }, 1000);
 }
 
-if (process.argv[1] === here) {
+if (import.meta.main) {
   if (process.argv[2] === "--as-child") await runAsChild();
   else await runAsProgram();
 }

@@ -2,9 +2,9 @@
 
 import { existsSync, globSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 
 import { deletePath } from "../files.mjs";
-import { loadSqlite } from "./sqlite.mjs";
 
 /** A database with a table has a second page, though that page may still be in its write-ahead log. */
 const PAGE_BYTES = 4096;
@@ -36,7 +36,7 @@ export function deleteEmptyDatabases(folder) {
 
 /** @param {string} file */
 function hasTables(file) {
-  const database = new (loadSqlite().DatabaseSync)(file);
+  const database = new DatabaseSync(file);
   try {
     return database.prepare("SELECT 1 FROM sqlite_master").get() !== undefined;
   } finally {

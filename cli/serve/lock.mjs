@@ -5,10 +5,10 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 
 import { releaseOnExit } from "../cleanup.mjs";
 import { deletePath } from "../files.mjs";
-import { loadSqlite } from "./sqlite.mjs";
 
 const SQLITE_BUSY = 5;
 /** How long to wait for a server that is still shutting down. */
@@ -53,7 +53,6 @@ export function lockFolder(folder) {
  * @param {"NORMAL" | "EXCLUSIVE"} mode SQLite's locking mode
  */
 function tryLock(file, mode) {
-  const { DatabaseSync } = loadSqlite();
   const database = new DatabaseSync(file, { timeout: WAIT_MS });
   try {
     database.exec(`PRAGMA locking_mode = ${mode}; BEGIN EXCLUSIVE`);

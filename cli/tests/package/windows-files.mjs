@@ -35,10 +35,9 @@ fs.unlinkSync = (path) => {
   rejectIfOpen(path);
   unlinkSync(path);
 };
-// https://github.com/nodejs/node/issues/61067
 fs.rmSync = (path, options) => {
   rejectIfOpen(path);
-  if (isAscii(path)) rmSync(path, options);
+  rmSync(path, options);
 };
 // https://github.com/nodejs/node/issues/61878
 fs.cpSync = (from, to, options) => {

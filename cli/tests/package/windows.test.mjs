@@ -1,4 +1,4 @@
-// The CLI under an emulation of Windows' file locks, and of Node's bugs with non-ASCII paths there.
+// The CLI under an emulation of Windows' file locks, and of Node's bug with non-ASCII paths there.
 
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";

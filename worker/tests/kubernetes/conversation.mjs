@@ -101,7 +101,7 @@ export async function converse(server, headers = {}) {
   return answers;
 }
 
-if (process.argv[1] === import.meta.filename) {
+if (import.meta.main) {
   const [, , server, token] = process.argv;
   const answers = await converse(server, token && { authorization: `Bearer ${token}` });
   console.log(`[\n${answers.map((one) => JSON.stringify(one)).join(",\n")}\n]`);

@@ -26,8 +26,7 @@ const READERS = { ".md": prose, ".mjs": comments, ".sql": comments };
 /** Counts only whole sentences and table rows, so that a clause added at either end is a change too. */
 function countSentence(text, sentence) {
   const end = /[.?]$/.test(sentence) ? "(?= |$)" : "$";
-  const literal = sentence.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  return text.match(new RegExp(`(?<=^|[.?] )${literal}${end}`, "gm"))?.length ?? 0;
+  return text.match(new RegExp(`(?<=^|[.?] )${RegExp.escape(sentence)}${end}`, "gm"))?.length ?? 0;
 }
 
 /**
