@@ -308,6 +308,8 @@ pub(crate) fn query_number(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::http::body;
 
@@ -325,7 +327,7 @@ mod tests {
             let found = route("POST", &path);
             let Ok(Route::Object { action, .. }) = found else { panic!("{path}: {found:?}") };
             assert_eq!(action, ObjectAction::Operation(*operation), "{path}");
-            assert!(matches!(check("GET", &path), Err(Problem::WrongMethod(_))), "{path}");
+            assert_matches!(check("GET", &path), Err(Problem::WrongMethod(_)), "{path}");
         }
         assert_eq!(check("POST", "/api/labs/LAB/shards/7/acquire"), Err(Problem::UnknownRoute));
     }
@@ -340,7 +342,7 @@ mod tests {
         assert_eq!(check("POST", &format!("{path}/7/burn")), Err(Problem::UnknownRoute));
         for id in ["x", "-1", "1.5", "99999999999999999999"] {
             let path = format!("{path}/{id}/drop");
-            assert!(matches!(check("POST", &path), Err(Problem::Malformed(_))), "{path}");
+            assert_matches!(check("POST", &path), Err(Problem::Malformed(_)), "{path}");
         }
     }
 
@@ -348,7 +350,7 @@ mod tests {
     fn invalid_object_names_and_lab_ids_are_rejected() {
         for name in ["Orders", "%20", "a b", "ü", ""] {
             let path = format!("/api/labs/LAB/leases/{name}/acquire");
-            assert!(matches!(check("POST", &path), Err(Problem::Malformed(_))), "{path}");
+            assert_matches!(check("POST", &path), Err(Problem::Malformed(_)), "{path}");
         }
         for lab in ["x", "ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxy1"] {
             let path = format!("/api/labs/{lab}");

@@ -237,6 +237,8 @@ pub(super) fn object_node(text: &str) -> Option<NodeId> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn event(node: &str, local_seq: u64) -> String {
@@ -282,7 +284,7 @@ mod tests {
             sequence(&mut log, &batch(&[("client/A", 1), ("lease/x", 1), ("lease/x", 2)]), 7)
                 .unwrap();
         let events: Vec<TraceEvent> = serde_json::from_str(&sequenced.events).unwrap();
-        assert!(matches!(events[0].kind, TraceKind::ObjectAdded { .. }));
+        assert_matches!(events[0].kind, TraceKind::ObjectAdded { .. });
         assert_eq!(seqs(&sequenced.events), [1, 2, 3, 4]);
         assert_eq!(seqs(&sequence(&mut log, &batch(&[("lease/x", 3)]), 8).unwrap().events), [5]);
     }

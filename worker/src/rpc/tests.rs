@@ -1,6 +1,8 @@
 //! Pins the wire format in both directions. Deployed releases send and expect these exact strings,
 //! so add cases here but do not edit them.
 
+use std::assert_matches;
+
 use core::fmt::Debug;
 
 use protocol::host::{Arrival, Unavailable};
@@ -200,8 +202,8 @@ fn a_room_from_an_earlier_release_allows_no_lab() {
 #[test]
 fn a_public_request_is_never_an_internal_call() {
     let request = post("/api/internal/forget?/internal/open", "");
-    assert!(matches!(ObjectCall::decode(&request), Ok(None)));
-    assert!(matches!(LabCall::decode(&request), Ok(None)));
+    assert_matches!(ObjectCall::decode(&request), Ok(None));
+    assert_matches!(LabCall::decode(&request), Ok(None));
     assert!(RoomCall::decode(&request).is_none());
 }
 
@@ -209,7 +211,7 @@ fn a_public_request_is_never_an_internal_call() {
 fn an_unknown_call_does_not_look_like_a_deleted_lab() {
     let problem = LabCall::decode(&post("/internal/from-a-newer-release", "")).unwrap_err();
     let reply = LabCall::Report(report()).decode_reply(ApiResponse::from_problem(&problem));
-    assert!(matches!(reply, Err(RpcError::Unexpected { status: 404, .. })), "{reply:?}");
+    assert_matches!(reply, Err(RpcError::Unexpected { status: 404, .. }));
 }
 
 #[test]
@@ -217,5 +219,5 @@ fn an_injected_fault_is_distinguished_from_other_failures() {
     let error = |problem| deliver().decode_reply(ApiResponse::from_problem(&problem)).unwrap_err();
     let down = Unavailable::Down;
     assert_eq!(error(Problem::Unavailable(down)), RpcError::Unavailable(down));
-    assert!(matches!(error(Problem::Interrupted), RpcError::Unexpected { status: 503, .. }));
+    assert_matches!(error(Problem::Interrupted), RpcError::Unexpected { status: 503, .. });
 }

@@ -1,5 +1,7 @@
 //! Tests playback and snapshots against logs from the simulator.
 
+use std::assert_matches;
+
 use protocol::fence::Guard;
 use protocol::rules::Preset;
 use protocol::trace::ObjectRecord;
@@ -89,7 +91,7 @@ fn playback_pauses_on_the_decisive_event() {
     // An unrelated later event moves the pause position to the end.
     lab.world.advance(3_600_000);
     let log = playback(&lab);
-    assert!(matches!(log.event(log.len() - 1).expect("one").kind, TraceKind::LeaseExpired { .. }));
+    assert_matches!(log.event(log.len() - 1).expect("one").kind, TraceKind::LeaseExpired { .. });
     assert_eq!(log.pause_position(log.len()), log.len());
 }
 

@@ -175,6 +175,8 @@ pub(crate) fn malformed(error: impl fmt::Display) -> ApiError {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -208,10 +210,7 @@ mod tests {
         );
         for (status, name) in [(429, "quota"), (429, "something-new"), (404, "unknown-lab")] {
             let error = classify_error(status, name, None);
-            assert!(
-                matches!(&error, ApiError::Problem(problem) if problem.status == status),
-                "{error:?}"
-            );
+            assert_matches!(&error, ApiError::Problem(problem) if problem.status == status);
         }
         // The platform uses its own problem types, or sends an HTML page.
         for kind in ["", "https://example.com/error-1027"] {

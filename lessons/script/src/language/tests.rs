@@ -1,5 +1,7 @@
 //! Tests for parsing, parse errors and printing.
 
+use std::assert_matches;
+
 use super::*;
 
 const EVERYTHING: &str = r#"variant published "As published"
@@ -284,8 +286,8 @@ fn text_is_kept_exactly_or_rejected() {
         let step = &script.steps[0];
         assert_eq!([&script.title, &script.variants[0].title, &step.title], [text; 3]);
         assert_eq!(step.lines[0].command, Command::Note(text.to_owned()));
-        assert!(matches!(&step.lines[1].command,
-            Command::Client { action: ClientCommand::ForceRelease { reason, .. }, .. } if reason == text));
+        assert_matches!(&step.lines[1].command,
+            Command::Client { action: ClientCommand::ForceRelease { reason, .. }, .. } if reason == text);
         assert_eq!(parse(&script.to_string()).unwrap().to_string(), script.to_string());
     }
     for typed in [r#""The "safe" lock""#, r#""The \"safe\" lock""#, "“The “safe” lock”", r#"a"b""#]

@@ -1,5 +1,6 @@
 //! Injected faults take full effect: the simulator applies them, and the runner does not undo them.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use protocol::rules::Preset;
@@ -207,8 +208,5 @@ fn an_unreachable_gateway_is_not_reported_as_having_no_route() {
     let driver = check("unreachable ledger\nA through ledger acquire jobs ttl=1h\n-> no_route");
     let world = driver.world();
     let last = &world.log().last().unwrap().kind;
-    assert!(
-        matches!(last, TraceKind::Noted(note) if note.text.contains("could not be read")),
-        "{last:?}"
-    );
+    assert_matches!(last, TraceKind::Noted(note) if note.text.contains("could not be read"));
 }

@@ -1,5 +1,7 @@
 //! An error about a name says what the name is, and the script parses once its advice is followed.
 
+use std::assert_matches;
+
 use protocol::ids::NodeId;
 use script::{parse, parse_command};
 
@@ -103,7 +105,7 @@ impl<'a> Case<'a> {
                 let (_, declared) = declaration.split_once(' ').unwrap();
                 assert!(!["clients wait", "clients title"].contains(&declaration), "{problem}");
                 for object in parse(declaration).expect(&problem).declarations.objects {
-                    assert!(matches!(object, NodeId::Object(_, name) if name.problem().is_none()));
+                    assert_matches!(object, NodeId::Object(_, name) if name.problem().is_none());
                 }
                 let name = if advice.ends_with("use that name") { declared } else { self.name };
                 check(Case { above: &self.insert(declaration, advice), name, ..self });

@@ -1,5 +1,7 @@
 //! Views, hints and errors of individual attempts.
 
+use std::assert_matches;
+
 use model_checker::challenge::{
     Attempt, Error, MOVES_MAX, Request, Response, SLUGS, respond, verdict,
 };
@@ -124,5 +126,5 @@ fn requests_and_responses_round_trip_as_json() {
     assert_eq!(ask(Request::Advice { challenge: slug.to_owned(), moves: attack }), advice);
     let judge = |fix: &str| ask(Request::Verdict { challenge: slug.into(), fix: fix.into() });
     assert_eq!(judge("fence"), Response::Verdict(verdict(slug, "fence").unwrap()));
-    assert!(matches!(judge("none"), Response::Error(Error::UnknownFix(_))));
+    assert_matches!(judge("none"), Response::Error(Error::UnknownFix(_)));
 }

@@ -1,6 +1,7 @@
 //! The replay of a counterexample shows its violation: the event log's checkers report the same
 //! invariant as the model.
 
+use std::assert_matches;
 use std::collections::{HashSet, VecDeque};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
@@ -196,7 +197,7 @@ fn search_without_reject_duplicate_legs_finishes() {
     let mut model = two_accounts(rules);
     model.exercise("reject_duplicate_legs");
     let report = advance(&mut explorer(model, None), &model, 1_000_000);
-    assert!(matches!(report, Report::Clean(_)), "{report:?}");
+    assert_matches!(report, Report::Clean(_));
 }
 
 fn random_rules<R: Rules>(rng: &mut Rng) -> R {

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::*;
 
 /// The warnings for a log. Each line is a node, a request ID and the event's JSON fields.
@@ -57,9 +59,7 @@ fn two_senders_under_one_grant_get_one_warning() {
             (LEDGER, "pod-2.1.2", &writes[2]),
         ])
     };
-    assert!(
-        matches!(&warnings(4)[..], [only] if only.starts_with("2: `pod-1` and `pod-2` both wrote with token 4"))
-    );
+    assert_matches!(&warnings(4)[..], [only] if only.starts_with("2: `pod-1` and `pod-2` both wrote with token 4"));
     assert_eq!(warnings(0), [""; 0]);
 }
 

@@ -1,5 +1,7 @@
 //! The projection, wins and notes, and undoing a reveal.
 
+use std::assert_matches;
+
 use super::plans::{go, host, plan, question, started};
 use super::*;
 use crate::presentation::*;
@@ -89,11 +91,11 @@ fn notes_have_a_question_without_a_vote_only_while_it_is_revealed() {
     let before = (notes(&mut room, 2), notes(&mut room, 3));
     assert_eq!((before.0.len(), before.1.len()), (1, 0));
     host(&mut room, ClientMessage::Reveal(1));
-    assert!(matches!(&notes(&mut room, 3)[..], [round] if round.votes.is_empty()));
+    assert_matches!(&notes(&mut room, 3)[..], [round] if round.votes.is_empty());
 
     assert!(handle(&mut room, 2, ClientMessage::UndoReveal(1)).is_err());
     handle(&mut room, 1, ClientMessage::UndoReveal(1)).unwrap();
-    assert!(matches!(&notes(&mut room, 2)[..], [round] if round.topic == before.0[0].topic));
+    assert_matches!(&notes(&mut room, 2)[..], [round] if round.topic == before.0[0].topic);
     assert_eq!(notes(&mut room, 3), []);
 }
 

@@ -1,5 +1,7 @@
 //! Tests a single participant, one message at a time.
 
+use std::assert_matches;
+
 use super::*;
 use crate::fence::Claim;
 use crate::table::Tabled as _;
@@ -257,9 +259,9 @@ fn archived_holds_still_deduplicate_messages() {
     // Duplicates find the archived hold, so the debit is not applied twice.
     let vote = deliver(&mut harness, prepare(3));
     let expected = Vote::No(NoVoteReason::AlreadyCommitted);
-    assert!(matches!(vote, Some(Message::Vote { vote, .. }) if vote == expected), "{vote:?}");
+    assert_matches!(vote, Some(Message::Vote { vote, .. }) if vote == expected);
     let ack = deliver(&mut harness, commit(3));
-    assert!(matches!(ack, Some(Message::Ack { answer: Already, .. })), "{ack:?}");
+    assert_matches!(ack, Some(Message::Ack { answer: Already, .. }));
     assert_eq!(harness.account.record().balance, Some(800));
 }
 
@@ -303,7 +305,7 @@ fn in_doubt_participant_inquires_with_backoff() {
     assert_eq!(harness.deliver(Message::Status { decision: None, fence: 1, is_lost: false }), None);
     assert_eq!(harness.hold().state, HoldState::Prepared, "no unilateral decision");
     let ack = harness.deliver(Message::Status { decision: Some(Commit), fence: 1, is_lost: false });
-    assert!(matches!(ack, Some(Message::Ack { answer: Applied, .. })), "{ack:?}");
+    assert_matches!(ack, Some(Message::Ack { answer: Applied, .. }));
     assert_eq!((harness.balance(), harness.account.next_deadline()), (70, None));
 
     let mut harness = Harness::new(published(), 100);
@@ -400,7 +402,7 @@ fn fc31_claim_fences_off_older_grants() {
     let two: crate::ids::FencingToken = 2.try_into().expect("a token");
     assert_eq!(reply(harness.step(claim(2, None))), AccountReply::Claimed { token: two });
     assert_eq!(vote_under(&mut harness, 1), Vote::No(NoVoteReason::Fenced));
-    assert!(matches!(reply(harness.step(claim(1, None))), AccountReply::Fenced { .. }));
+    assert_matches!(reply(harness.step(claim(1, None))), AccountReply::Fenced { .. });
     assert_eq!(vote_under(&mut harness, 2), Vote::Yes);
 }
 
@@ -416,7 +418,7 @@ fn fc28_storage_loss_withholds_state_reports_and_requires_a_claim() {
     // The high-water marks are lost too.
     assert_eq!(vote_under(&mut harness, 3), Vote::No(NoVoteReason::StorageLost));
     assert_eq!(reply(harness.step(claim(3, None))), AccountReply::StorageLost { n_losses: 1 });
-    assert!(matches!(reply(harness.step(claim(4, Some(1)))), AccountReply::Claimed { .. }));
+    assert_matches!(reply(harness.step(claim(4, Some(1)))), AccountReply::Claimed { .. });
     assert_eq!(vote_under(&mut harness, 3), Vote::No(NoVoteReason::Fenced));
     let record = harness.account.record();
     assert_eq!(AccountRecord::from_rows(&record.to_rows()).as_ref(), Some(record));

@@ -1,5 +1,7 @@
 //! Tests a single coordinator, one message at a time.
 
+use std::assert_matches;
+
 use super::*;
 use crate::rules::Rules;
 use crate::table::Tabled as _;
@@ -365,7 +367,7 @@ fn invalid_requests_are_rejected_without_side_effects() {
     ] {
         harness.step(input);
         assert_eq!(*harness.coordinator.record(), TxnRecord::default());
-        assert!(matches!(harness.replies.pop(), Some(TxnReply::Refused { .. })));
+        assert_matches!(harness.replies.pop(), Some(TxnReply::Refused { .. }));
     }
     let mut harness = Harness::committed(repaired());
     harness.replies.clear();
@@ -461,5 +463,5 @@ fn only_a_missing_participant_can_be_written_off() {
         (Phase::DoneCommit, vec![])
     );
     harness.step(write_off("a"));
-    assert!(matches!(harness.replies.pop(), Some(TxnReply::Refused { .. })));
+    assert_matches!(harness.replies.pop(), Some(TxnReply::Refused { .. }));
 }

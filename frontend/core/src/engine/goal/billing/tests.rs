@@ -1,5 +1,7 @@
 //! The search judges each fix, and the provider's stored total judges each play.
 
+use std::assert_matches;
+
 use lessons::lesson::{Attempts, Lesson};
 use script::search::{Search, Status};
 use script::{JobFault, JobLine, Script, parse};
@@ -27,7 +29,7 @@ fn attempts() -> Script {
 fn broken_rule(script: &Script, variant: &str, faults: &[JobFault]) -> Option<String> {
     let script = Script { faults: faults.to_vec(), ..script.clone() };
     let found = Search::new(&script, variant).unwrap().advance(usize::MAX).unwrap();
-    assert!(matches!(found.status, Status::Broken | Status::Holds), "{variant}: {found:?}");
+    assert_matches!(found.status, Status::Broken | Status::Holds, "{variant}: {found:?}");
     (found.status == Status::Broken).then_some(found.subject)
 }
 

@@ -1,5 +1,7 @@
 //! The lock service loses its lock and its token counter.
 
+use std::assert_matches;
+
 use super::Page;
 use crate::engine::running::scene::Venue;
 use crate::engine::running::{Design, Entry, Fault};
@@ -43,7 +45,7 @@ fn after_the_counter_restarts_a_rejection_has_no_green_label() {
 #[test]
 fn a_storage_loss_that_takes_no_lock_gets_no_blame_in_the_table() {
     let entry = Page::after("1.lock.100.A.A.halt-A.expire.B.B.B.B.wipe.recover-A.A").report().entry;
-    assert!(matches!(entry, Some(Entry::Cell { fault: Fault::Pause, .. })));
+    assert_matches!(entry, Some(Entry::Cell { fault: Fault::Pause, .. }));
 }
 
 #[test]

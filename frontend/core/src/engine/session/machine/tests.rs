@@ -5,6 +5,8 @@ mod goals;
 mod walks;
 mod world;
 
+use std::assert_matches;
+
 use script::parse;
 
 use super::*;
@@ -157,7 +159,7 @@ fn each_part_is_shown_again_from_its_kept_log_and_continues_in_its_lab() {
     assert_eq!((position(&world), &world.tab().job), (("unguarded", 5), &None));
     assert!(world.send(Input::Next).contains(&Effect::ShowStashed));
     world.send(Input::Next);
-    assert!(matches!(load(&world), Some(Load::Connect(_))));
+    assert_matches!(load(&world), Some(Load::Connect(_)));
     world.settle();
     assert_eq!((world.n_builds, world.tab().log.n_run), (2, 4));
 }
@@ -174,7 +176,7 @@ fn the_page_that_earlier_releases_had_between_the_parts_opens_part_two() {
 fn a_reload_keeps_both_parts_and_looking_back_uses_the_simulator() {
     let mut world = in_part_two();
     world.reload();
-    assert!(matches!(load(&world), Some(Load::Connect(_))));
+    assert_matches!(load(&world), Some(Load::Connect(_)));
     world.settle();
     world.send(Input::Show(Position::new("unguarded", 4)));
     assert_eq!(load(&world), Some(&Load::Preview { n_steps: 5 }));
@@ -212,7 +214,7 @@ fn an_unknown_outcome_rebuilds_the_lab_once_and_then_stops() {
     assert_eq!(load(&world), Some(&Load::Build { n_steps: 2, is_hidden: true }));
     assert!(world.end_job(Ending::Success).contains(&Effect::RunStep));
     world.end_job(Ending::ResponseLost);
-    assert!(matches!(world.machine().phase, Phase::Halted(Halt::Unavailable(_))));
+    assert_matches!(world.machine().phase, Phase::Halted(Halt::Unavailable(_)));
     assert_eq!((world.n_builds, world.press()), (2, Press::Retry));
 }
 

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use serde_json::json;
 
 use super::*;
@@ -79,7 +81,7 @@ fn requests_and_responses_are_read_from_their_fields_or_else_their_summaries() {
     let ticket = world.submit(&server, &crate::host::Envelope::default(), put);
     let Some(crate::sim::Answer::Reply { reply, .. }) = world.answer(ticket) else { panic!() };
     let received = reply.received_from(server);
-    assert!(matches!(received, TraceKind::ReplyReceived { lease_version: Some(1), .. }));
+    assert_matches!(received, TraceKind::ReplyReceived { lease_version: Some(1), .. });
     assert_field_or_summary_suffices(&received, "/lease_version");
 }
 
