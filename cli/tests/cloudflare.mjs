@@ -263,9 +263,7 @@ export class Cloudflare {
     return {
       "GET /": () => ({ id: name, subdomain: subdomain(), default_environment: environment() }),
       // Wrangler reads these to compare configurations after a change in the dashboard.
-      "GET /environments/production": environment,
-      "GET /environments/production/bindings": bindings,
-      "GET /environments/production/subdomain": subdomain,
+      "GET /bindings": bindings,
       "GET /schedules": () => ({ schedules: [] }),
       "PUT /": async () => {
         const { version, metadata } = await this.#readUpload(name, body);
