@@ -2,7 +2,7 @@
 
 use protocol::api::{EventsPage, EventsRecorded};
 use protocol::trace::TraceEvent;
-use serde_json::value::{RawValue, to_raw_value};
+use serde_json::value::to_raw_value;
 
 use crate::http::response::ApiResponse;
 use crate::lab::instance::LabObject;
@@ -120,10 +120,10 @@ impl LabObject {
             };
             let more = next_after < stored.log.last_seq;
             let detail = stored.past_end_hint(after);
-            // The events are JSON already. `ApiResponse::json` would decode them, which is slow.
-            let events = RawValue::from_string(events)?;
-            let page = EventsPage { events, next_after, more, detail };
-            Ok(ApiResponse::ok(serde_json::to_string(&page)?))
+            // The events are JSON already, and `RawValue` would parse them again. So they are spliced
+            // into the first field.
+            let page = serde_json::to_string(&EventsPage { events: (), next_after, more, detail })?;
+            Ok(ApiResponse::ok(page.replacen("null", &events, 1)))
         })
     }
 
