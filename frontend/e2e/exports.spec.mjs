@@ -201,11 +201,18 @@ test("a slow import or export shows its progress, and can be canceled", () =>
     await setEventMs(0);
     await open();
     await sees(page, "Event 20000 of 20000");
+    assert.equal(await page.getByText("nearly full").count(), 0, "a recording accepts no requests");
+    await page.setViewportSize({ width: 390, height: 664 });
+    const latest = await page.getByTestId("newest").boundingBox();
+    assert.ok(latest.x + latest.width <= 390, "a long log's controls fit a phone");
     const downloads = [];
     page.on("download", (file) => downloads.push(file.suggestedFilename()));
     await page.getByTestId("share").click();
     await setEventMs(200);
     await button(page, "Recording").click();
+    const notices = page.locator("[data-long-run]:visible");
+    await notices.first().waitFor();
+    assert.equal(await notices.count(), 1, "the page behind the dialog does not repeat the progress");
     await cancel(page.getByRole("dialog"), "Exporting");
     await setEventMs(0);
     await Promise.all([page.waitForEvent("download"), button(page, "Mermaid").click()]);

@@ -52,7 +52,7 @@ pub(super) fn Results(
     view! {
         {move || {
             let n_left = EVENTS_MAX.saturating_sub(lab_view.playback.with(Playback::len));
-            (n_left < EVENTS_MAX / 5).then(|| view! {
+            (!is_read_only && n_left < EVENTS_MAX / 5).then(|| view! {
                 <p role="status">
                     <b>"The event log is nearly full."</b> " After " {n_left}
                     " more events, this lab will reject requests. Continue in a " <a href="/labs">"new lab"</a> "."
