@@ -29,7 +29,8 @@ use crate::rpc::room::{RoomCall, RoomReply};
 use crate::rpc::transport::{ATTEMPTS_MAX, back_off, send, send_with_retry, stub};
 use crate::runtime::bindings;
 use crate::runtime::call_error::{CallError, is_retryable};
-use crate::runtime::{random, settings};
+use crate::runtime::random;
+use crate::runtime::settings::{self, Hosting};
 
 /// There are 47 million room codes, so collisions are rare.
 const ROOM_CODE_ATTEMPTS: usize = 5;
@@ -74,7 +75,7 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     }
     if let Ok(Route::Kubernetes { lab, path }) = route {
         let call = Call { request, env, lab, method, url: &url, path, query };
-        return Ok(kubernetes::serve(&call).await?.into());
+        return uncompressed_if_local(kubernetes::serve(&call).await?, env);
     }
     let response = match (route, ApiRequest::read(request, method, target).await) {
         (Ok(Route::Gateway(GatewayAction::Preflight)), _) => return Ok(preflight()?.into()),
@@ -100,14 +101,23 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
         }
         (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(request, env).await,
         (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => match openapi(env).await {
-            Ok(document) => return Ok(document.into()),
+            Ok(document) => return uncompressed_if_local(document, env),
             Err(problem) => Err(problem),
         },
         (Ok(Route::Gateway(GatewayAction::Usage)), _) => Ok(status::usage_today(env).await),
         (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env).await),
         (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => access::verify(request, env).await,
     };
-    Ok(respond(response)?.into())
+    uncompressed_if_local(respond(response)?, env)
+}
+
+/// Turns off the local runtime's compression. It takes several turns of the event loop for each
+/// response, so under load a caller would wait several times as long.
+fn uncompressed_if_local(response: worker::Response, env: &Env) -> worker::Result<Response> {
+    if settings::hosting(env) != Hosting::Cloudflare {
+        response.headers().set("content-encoding", "identity")?;
+    }
+    Ok(response.into())
 }
 
 /// Parses the route, and rejects a request that must not reach a Durable Object.

@@ -7,6 +7,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { start } from "../server.mjs";
 import { Lab, serverForTests, UNHURRIED } from "./support.mjs";
 
 const holder = serverForTests();
@@ -30,4 +31,17 @@ test("whoever comes while a burst is worked on is heard before its end", async (
   }
   await burst;
   assert.ok(heard >= 3, `${heard} were heard`);
+});
+
+test("a local server sends API responses uncompressed, and a deployment leaves that to Cloudflare", async (t) => {
+  const deployment = await start({ isLocal: false });
+  t.after(() => deployment.stop());
+  for (const path of ["/api/health", "/api/openapi.json"]) {
+    const encodingAt = async (server) => {
+      const response = await server.fetch(path, { headers: { "accept-encoding": "gzip" } });
+      await response.json();
+      return response.headers.get("content-encoding");
+    };
+    assert.deepEqual([await encodingAt(holder.server), await encodingAt(deployment)], ["identity", "gzip"], path);
+  }
 });
