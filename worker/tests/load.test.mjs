@@ -1,36 +1,60 @@
-// Many callers at once: everybody gets a turn.
-//
-// The local runtime looks for new requests and for timers only when nothing is left to do.
-// During a burst, and the work behind its answers, that was never: whoever came later waited
-// until its end, and could be cut off before.
+// The local runtime polls for new requests only when its task queue is empty, so a burst could starve a later
+// caller. See worker/src/runtime/fairness.rs.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
 
-import { start } from "../server.mjs";
-import { Lab, serverForTests, UNHURRIED } from "./support.mjs";
+import { placesOf, start } from "../server.mjs";
+import { Lab } from "./support.mjs";
 
-const holder = serverForTests();
+/** A fast machine ends a burst before the Worker yields more than a few times, so this one seems 20 times slower. */
+const SLOW_MACHINE = `
+export * from "./worker.mjs";
+export { default } from "./worker.mjs";
+
+const { now } = Date;
+let startMs;
+Date.now = () => (startMs ??= now()) + (now() - startMs) * 20;
+`;
 
 const LEGS = [
   { account: "a", delta: -1 },
   { account: "b", delta: 1 },
 ];
 
-test("whoever comes while a burst is worked on is heard before its end", async () => {
-  const lab = await Lab.create(holder.server);
+const build = mkdtempSync(join(tmpdir(), "fencepost-load-"));
+let server;
+
+before(async () => {
+  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, build, { recursive: true });
+  renameSync(join(build, "index.js"), join(build, "worker.mjs"));
+  writeFileSync(join(build, "index.js"), SLOW_MACHINE);
+  server = await start({ build });
+});
+
+after(async () => {
+  await server?.stop();
+  rmSync(build, { recursive: true });
+});
+
+test("another caller keeps getting responses during a burst of transfers", async () => {
+  const lab = await Lab.create(server);
   for (const { account } of LEGS) await lab.ask(`accounts/${account}/open`, { balance: 1_000 });
   let isOver = false;
-  const transfers = Array.from({ length: 48 }, (_, n) => lab.ask(`transactions/t${n}/run`, { legs: LEGS, ...UNHURRIED }));
-  const burst = Promise.all(transfers).then(() => (isOver = true));
-  // Without turns it is one.
-  let heard = 0;
+  const body = { legs: LEGS, vote_within_ms: 600_000 };
+  const transfers = Array.from({ length: 48 }, (_, n) => lab.ask(`transactions/t${n}/run`, body));
+  const burst = Promise.all(transfers).finally(() => (isOver = true));
+  let nResponses = 0;
   while (!isOver) {
-    await (await holder.server.fetch("/api/health")).text();
-    heard += isOver ? 0 : 1;
+    await (await server.fetch("/api/health")).text();
+    nResponses += isOver ? 0 : 1;
   }
   await burst;
-  assert.ok(heard >= 3, `${heard} were heard`);
+  // A Worker that never yields serves about 4, and one that does about 20.
+  assert.ok(nResponses >= 8, `only ${nResponses} responses arrived during the burst`);
 });
 
 test("a local server sends API responses uncompressed, and a deployment leaves that to Cloudflare", async (t) => {
@@ -42,6 +66,6 @@ test("a local server sends API responses uncompressed, and a deployment leaves t
       await response.json();
       return response.headers.get("content-encoding");
     };
-    assert.deepEqual([await encodingAt(holder.server), await encodingAt(deployment)], ["identity", "gzip"], path);
+    assert.deepEqual([await encodingAt(server), await encodingAt(deployment)], ["identity", "gzip"], path);
   }
 });
