@@ -1,13 +1,10 @@
 // What the Worker makes of settings that the CLI rejects, but that the dashboard, the button and Wrangler accept.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
-import { assertProblem, call } from "./support.mjs";
+import { start } from "../server.mjs";
+import { assertProblem, call, wrappedBuild } from "./support.mjs";
 
 /** Takes the variables from a header, which saves starting a server for each value. */
 const WRAPPER = `
@@ -21,18 +18,12 @@ const WRAPPER = `
   };`;
 const WRONG_CODES_MAX = 20;
 
-const build = mkdtempSync(join(tmpdir(), "fencepost-secret-"));
+const build = wrappedBuild(WRAPPER);
 let server;
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, build, { recursive: true });
-  renameSync(join(build, "index.js"), join(build, "worker.mjs"));
-  writeFileSync(join(build, "index.js"), WRAPPER);
   server = await start({ build, dist: null, isLocal: false });
 });
-after(async () => {
-  await server?.stop();
-  rmSync(build, { recursive: true });
-});
+after(() => server?.stop());
 
 function sendWith(vars, route, code = "") {
   const headers = { "test-vars": encodeURIComponent(JSON.stringify(vars)), "fencepost-access-token": code };

@@ -2,13 +2,10 @@
 // caller. See worker/src/runtime/fairness.rs.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
-import { Lab } from "./support.mjs";
+import { start } from "../server.mjs";
+import { Lab, wrappedBuild } from "./support.mjs";
 
 /** A fast machine ends a burst before the Worker yields more than a few times, so this one seems 20 times slower. */
 const SLOW_MACHINE = `
@@ -25,20 +22,14 @@ const LEGS = [
   { account: "b", delta: 1 },
 ];
 
-const build = mkdtempSync(join(tmpdir(), "fencepost-load-"));
+const build = wrappedBuild(SLOW_MACHINE);
 let server;
 
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, build, { recursive: true });
-  renameSync(join(build, "index.js"), join(build, "worker.mjs"));
-  writeFileSync(join(build, "index.js"), SLOW_MACHINE);
   server = await start({ build });
 });
 
-after(async () => {
-  await server?.stop();
-  rmSync(build, { recursive: true });
-});
+after(() => server?.stop());
 
 test("another caller keeps getting responses during a burst of transfers", async () => {
   const lab = await Lab.create(server);

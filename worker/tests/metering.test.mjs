@@ -1,15 +1,12 @@
 // Compares the reported usage with the calls that Durable Objects really received.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
+import { start } from "../server.mjs";
 import { bank, isDone, run } from "./bank.mjs";
 import { evictAll } from "./eviction.mjs";
-import { call, until } from "./support.mjs";
+import { call, until, wrappedBuild } from "./support.mjs";
 
 /** The Worker, with a count of calls at `/calls`. */
 const COUNTING = `
@@ -33,21 +30,15 @@ export default {
 };
 `;
 
-const folder = mkdtempSync(join(tmpdir(), "fencepost-metering-"));
+const build = wrappedBuild(COUNTING);
 let server;
 
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, folder, { recursive: true });
-  renameSync(join(folder, "index.js"), join(folder, "worker.mjs"));
-  writeFileSync(join(folder, "index.js"), COUNTING);
   // A short dormancy period also shortens the delay before a lab adds to the daily total.
-  server = await start({ build: folder, dist: null, vars: { DAILY_BUDGET: "100000", LAB_REST_MS: "3000" } });
+  server = await start({ build, dist: null, vars: { DAILY_BUDGET: "100000", LAB_REST_MS: "3000" } });
 });
 
-after(async () => {
-  await server?.stop();
-  rmSync(folder, { recursive: true });
-});
+after(() => server?.stop());
 
 const calls = async () => (await call(server, "GET", "/calls")).body;
 const today = async () => (await call(server, "GET", "/api/usage")).body.requests;

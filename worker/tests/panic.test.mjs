@@ -1,13 +1,10 @@
 // A panic aborts the isolate, and so does a call that the platform terminates in the middle. No input
 // can cause either, so these tests inject them. Locally, an abort ends the runtime, and Miniflare restarts it.
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
-import { assertNumbered, call, Lab, until } from "./support.mjs";
+import { start } from "../server.mjs";
+import { assertNumbered, call, Lab, until, wrappedBuild } from "./support.mjs";
 
 /**
  * The Worker, with two more URLs. `/break` makes the clock trap inside Rust's frames, as a panic does.
@@ -62,20 +59,14 @@ export default {
 };
 `;
 
-const folder = mkdtempSync(join(tmpdir(), "fencepost-panic-"));
+const build = wrappedBuild(BREAKABLE);
 let server;
 
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, folder, { recursive: true });
-  renameSync(join(folder, "index.js"), join(folder, "worker.mjs"));
-  writeFileSync(join(folder, "index.js"), BREAKABLE);
-  server = await start({ build: folder, dist: null });
+  server = await start({ build, dist: null });
 });
 
-after(async () => {
-  await server?.stop();
-  rmSync(folder, { recursive: true });
-});
+after(() => server?.stop());
 
 const countAborts = () => server.log().split("abortIsolate() called").length - 1;
 

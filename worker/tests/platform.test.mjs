@@ -1,13 +1,10 @@
 // What the platform does to an object is no crash of a lesson's.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
-import { assertProblem, call, Lab, UNHURRIED, until } from "./support.mjs";
+import { start } from "../server.mjs";
+import { assertProblem, call, Lab, UNHURRIED, until, wrappedBuild } from "./support.mjs";
 
 const USED_UP = { message: "Exceeded allowed rows written in Durable Objects free tier." };
 /** What an object says that has not been updated yet. */
@@ -73,22 +70,16 @@ export default {
 };
 `;
 
-const folder = mkdtempSync(join(tmpdir(), "fencepost-platform-"));
+const build = wrappedBuild(TROUBLED);
 let server;
 let lab;
 
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, folder, { recursive: true });
-  renameSync(join(folder, "index.js"), join(folder, "worker.mjs"));
-  writeFileSync(join(folder, "index.js"), TROUBLED);
-  server = await start({ build: folder, dist: null });
+  server = await start({ build, dist: null });
   lab = await Lab.create(server);
 });
 
-after(async () => {
-  await server?.stop();
-  rmSync(folder, { recursive: true });
-});
+after(() => server?.stop());
 
 const trouble = (what) => call(server, "POST", "/trouble", what);
 

@@ -1,13 +1,10 @@
 // A failed write is reported as a storage failure, whichever Durable Object it happens in.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { placesOf, start } from "../server.mjs";
-import { assertProblem, call, Lab } from "./support.mjs";
+import { start } from "../server.mjs";
+import { assertProblem, call, Lab, wrappedBuild } from "./support.mjs";
 
 /** Wraps the Worker. POST /fail sets the error that every write throws. */
 const WRAPPER = `
@@ -37,20 +34,14 @@ export default {
 };
 `;
 
-const folder = mkdtempSync(join(tmpdir(), "fencepost-storage-"));
+const build = wrappedBuild(WRAPPER);
 let server;
 
 before(async () => {
-  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, folder, { recursive: true });
-  renameSync(join(folder, "index.js"), join(folder, "worker.mjs"));
-  writeFileSync(join(folder, "index.js"), WRAPPER);
-  server = await start({ build: folder, dist: null });
+  server = await start({ build, dist: null });
 });
 
-after(async () => {
-  await server?.stop();
-  rmSync(folder, { recursive: true });
-});
+after(() => server?.stop());
 
 for (const [error, status, detail] of [
   ["database or disk is full: SQLITE_FULL", 503, /disk or database is full/],

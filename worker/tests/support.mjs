@@ -7,11 +7,14 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, before } from "node:test";
 
 import WebSocket from "ws";
 
-import { start } from "../server.mjs";
+import { placesOf, start } from "../server.mjs";
 
 /** Only so that a test ends that waits in vain: far longer than anything takes on a busy machine. */
 const WAIT_MS = 60_000;
@@ -31,6 +34,19 @@ export function serverForTests(vars = {}, options = {}) {
   });
   after(() => holder.server?.stop());
   return holder;
+}
+
+/**
+ * Returns a copy of the build whose entry point is `wrapper`, a module that imports the real Worker from
+ * "./worker.mjs". The copy is deleted after the file's tests.
+ */
+export function wrappedBuild(wrapper) {
+  const build = mkdtempSync(join(tmpdir(), "fencepost-wrapped-"));
+  after(() => rmSync(build, { recursive: true }));
+  cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, build, { recursive: true });
+  renameSync(join(build, "index.js"), join(build, "worker.mjs"));
+  writeFileSync(join(build, "index.js"), wrapper);
+  return build;
 }
 
 /** Waits until `check` gives something. */
