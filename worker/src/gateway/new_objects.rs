@@ -42,10 +42,8 @@ pub(super) async fn check(
     };
     let problem = match parsed.and_then(|()| check_new_name(name)) {
         Err(problem) => problem,
-        Ok(()) => match LabCall::CanRegister(node).send(env, lab).await {
-            Ok(LabReply::Gone) => Problem::UnknownLab,
-            Ok(LabReply::Full(limit)) => Problem::Quota(limit),
-            Ok(LabReply::RateLimited { until_ms }) => Problem::RateLimited { until_ms },
+        Ok(()) => match LabCall::CanRegister(node).send(env, lab).await.map(LabReply::admitted) {
+            Ok(Err(problem)) => problem,
             // The object asks the lab too, and reports any failure.
             _ => return Ok(()),
         },

@@ -48,15 +48,9 @@ impl<M: ObjectType + 'static> MachineObject<M> {
         }
         let generation = self.generation.get();
         let register = LabCall::Register { node: node.clone(), origin };
-        let registration = match register.send(&self.env, lab).await {
-            Ok(LabReply::Registered(registration)) => registration,
-            Ok(LabReply::Gone) => return Err(Problem::UnknownLab),
-            Ok(LabReply::Full(limit)) => return Err(Problem::Quota(limit)),
-            Ok(LabReply::RateLimited { until_ms }) => {
-                return Err(Problem::RateLimited { until_ms });
-            }
-            Err(error) => return Err(error.into()),
-            result => return Err(Problem::Internal(format!("registering {node}: {result:?}"))),
+        let registration = match register.send(&self.env, lab).await?.admitted()? {
+            LabReply::Registered(registration) => registration,
+            reply => return Err(Problem::Internal(format!("registering {node}: {reply:?}"))),
         };
         if generation != self.generation.get() {
             return Err(Problem::UnknownLab);

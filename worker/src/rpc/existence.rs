@@ -90,22 +90,16 @@ pub(crate) async fn is_unopened(env: &Env, lab: &str, node: &NodeId) -> Result<b
 
 /// The error for a request to an object that does not exist. It says whether the lab is missing too.
 pub(crate) async fn missing_object(env: &Env, lab: &str, node: &NodeId) -> Problem {
-    match LabCall::Exists.send(env, lab).await {
-        Ok(LabReply::Exists) => Problem::UnknownObject(node.to_string()),
-        Ok(LabReply::RateLimited { until_ms }) => Problem::RateLimited { until_ms },
-        Ok(LabReply::Gone) => Problem::UnknownLab,
+    match LabCall::Exists.send(env, lab).await.map(LabReply::admitted) {
+        Ok(Ok(_)) => Problem::UnknownObject(node.to_string()),
+        Ok(Err(problem)) => problem,
         Err(error) => error.into(),
-        result => Problem::Internal(format!("checking the lab of {node}: {result:?}")),
     }
 }
 
 /// Has the lab count a request that created no object. Fails if the lab is gone or over its limit.
 pub(crate) async fn count_rejection(env: &Env, lab: &str) -> Result<(), Problem> {
-    match LabCall::Exists.send(env, lab).await {
-        Ok(LabReply::RateLimited { until_ms }) => Err(Problem::RateLimited { until_ms }),
-        Ok(LabReply::Gone) => Err(Problem::UnknownLab),
-        _ => Ok(()),
-    }
+    LabCall::Exists.send(env, lab).await.map_or(Ok(()), |reply| reply.admitted().map(drop))
 }
 
 async fn has_database(files: &Fetcher, class: &str, id: String) -> Result<bool, Problem> {

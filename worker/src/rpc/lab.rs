@@ -138,6 +138,16 @@ impl LabCall {
 }
 
 impl LabReply {
+    /// Fails with the error that a client gets if the lab has turned its request away.
+    pub(crate) fn admitted(self) -> Result<Self, Problem> {
+        match self {
+            Self::Gone => Err(Problem::UnknownLab),
+            Self::Full(limit) => Err(Problem::Quota(limit)),
+            Self::RateLimited { until_ms } => Err(Problem::RateLimited { until_ms }),
+            reply => Ok(reply),
+        }
+    }
+
     pub(crate) fn encode(self) -> Result<ApiResponse, Problem> {
         Ok(match self {
             Self::Created(body) => ApiResponse::with_status(201, body),
