@@ -41,7 +41,7 @@ test("a search plays a failing run live, which survives a reload, and a fix then
     await editor.fill((await editor.inputValue()).replace(/job bill\n.*?\n\n/s, `${FIXED_JOB}\n`));
     await search();
     await result.getByText("The rule holds, within these bounds.").waitFor();
-    assert.match(await result.innerText(), /every order of 2 clients.*left out lost locks/s);
+    assert.match(await result.innerText(), /every order of 2 clients.*lost or late messages.*left out lost locks/s);
     assert.equal(await editor.inputValue(), FIXED);
     await editor.fill(BROKEN);
     await result.getByText("The rule holds").waitFor({ state: "hidden" });
@@ -97,6 +97,52 @@ test("a pause in a gap and the cards' Step buttons charge the invoice twice", ()
     await press("Step worker-1: charge");
     await page.getByTestId("stake").getByText("✕ Broken: One charge per invoice").waitFor();
     assert.match(await editor.inputValue(), /worker-1 continue to 4\n\s+pause worker-1/);
+  }));
+
+const modeled = (name) =>
+  readFileSync(new URL(`../../lessons/script/tests/verdicts/${name}.txt`, import.meta.url), "utf8").split(
+    "\n# Found",
+  )[0];
+
+test("a request that timed out stays in flight across a reload, and charges twice when it is delivered", () =>
+  browser.visit({}, async (page) => {
+    const { editor, diagram } = await open(page, modeled("look-up-then-charge"));
+    const press = (name) => page.getByRole("button", { name, disabled: false }).click();
+    await press("Step worker: count");
+    await page.getByRole("tab", { name: "Faults" }).click();
+    await press(/^Hold worker's charge request/);
+    await diagram.getByText("times out, still in flight").first().waitFor();
+    await press(/^Run the rest of worker's job/);
+    await page.getByRole("button", { name: "Step worker: done" }).waitFor();
+    await page.reload();
+    await page.getByRole("tab", { name: "Faults" }).click();
+    await press(/^Deliver worker's held request/);
+    await page.getByTestId("stake").getByText("✕ Broken: One charge").waitFor();
+    assert.match((await rowsIn(diagram)).join("\n"), /late charge \$49/);
+    assert.match(await editor.inputValue(), /hold request from worker.*deliver request from worker/s);
+  }));
+
+test("a rule that no run tested is inconclusive", () =>
+  browser.visit({}, async (page) => {
+    const { result, search } = await open(page, modeled("charge-that-never-runs"));
+    await search();
+    await result.getByText("The search is inconclusive.").waitFor();
+    assert.match(await result.innerText(), /No run tested “One charge”.*Line 9, charge stripe amount=49, never ran/s);
+  }));
+
+test("a damaged download of the search says what to do, and the next search works", () =>
+  browser.visit({}, async (page) => {
+    const { result, search } = await open(page, BROKEN);
+    await result.waitFor();
+    await page
+      .context()
+      .route(/searcher.*\.wasm/, (route) => route.fulfill({ body: "damaged", contentType: "application/wasm" }), {
+        times: 1,
+      });
+    await search();
+    await result.getByText("The model checker failed to load. Check your connection, and try again.").waitFor();
+    await search();
+    await result.getByText("breaks").waitFor();
   }));
 
 test("the card payment's lesson ends in the sandbox, where its job holds until it overwrites the stored ID", () =>

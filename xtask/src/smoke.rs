@@ -63,9 +63,9 @@ pub(crate) struct Options {
     /// Run one lesson or challenge, given by lesson number or slug
     #[arg(long, value_name = "NAME", conflicts_with = "script")]
     lesson: Option<String>,
-    /// Run the script in this file
+    /// Run the script in this file. Repeat the option for more files
     #[arg(long, value_name = "FILE")]
-    script: Option<String>,
+    script: Vec<String>,
     /// Wait between steps, as a reader would
     #[arg(long, value_name = "SECONDS", default_value_t = 0)]
     think: u16,
@@ -130,7 +130,10 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
 }
 
 fn run_against(url: &str, options: &Options) -> Result<()> {
-    let mut jobs = options.script.as_deref().map_or_else(jobs, jobs_from_file)?;
+    let mut jobs = if options.script.is_empty() { jobs()? } else { VecDeque::new() };
+    for file in &options.script {
+        jobs.extend(jobs_from_file(file)?);
+    }
     if let Some(lesson) = &options.lesson {
         let names: Vec<String> = jobs.iter().map(Job::name).collect();
         jobs.retain(|job| job.matches(lesson));
@@ -167,7 +170,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
         }
     });
     let n_failed = n_failed.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
-    if options.lesson.is_none() && options.script.is_none() {
+    if options.lesson.is_none() && options.script.is_empty() {
         let costs = costs.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
         costs.summary().iter().for_each(|line| progress::line(line));
     }

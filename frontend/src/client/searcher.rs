@@ -40,12 +40,18 @@ impl Searcher {
                 None => forward(Ok(event.data().as_string().unwrap_or_default())),
             }
         });
-        let on_error = Closure::<dyn Fn(ErrorEvent)>::new(move |event: ErrorEvent| {
-            // A failed download fires a plain `Event`, which has no message.
-            let message = event.is_instance_of::<ErrorEvent>().then(|| event.message());
-            let reason = message.filter(|message| !message.is_empty());
-            let reason = reason.as_deref().unwrap_or("its script failed to load");
-            forward(Err(format!("The model checker stopped: {reason}.")));
+        let on_error = Closure::<dyn Fn(ErrorEvent)>::new({
+            let queue = Rc::clone(&queue);
+            move |event: ErrorEvent| {
+                // Before it is ready, only its download can have failed, or have been damaged.
+                forward(Err(match queue.borrow().is_some() {
+                    true => {
+                        "The model checker failed to load. Check your connection, and try again."
+                            .to_owned()
+                    }
+                    false => format!("The model checker stopped: {}.", event.message()),
+                }));
+            }
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));

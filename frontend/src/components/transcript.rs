@@ -143,6 +143,8 @@ fn class(kind: &TraceKind) -> &'static str {
         | RequestDropped { .. }
         | RequestDelayed { .. }
         | RequestDuplicated { .. }
+        | RequestHeld { .. }
+        | RequestReleased { .. }
         | ReplyDropped { .. }
         | ReplyFailed { .. }
         | MessageDropped { .. }

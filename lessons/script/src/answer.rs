@@ -36,7 +36,9 @@ fn observed_outcome(event: &TraceEvent) -> Option<String> {
             Some(outcome.to_string())
         }
         TraceKind::ReplyFailed { from, reason } if is_relevant(from) => Some(reason.to_string()),
-        TraceKind::ReplyDropped { from: other } | TraceKind::RequestDropped { to: other }
+        TraceKind::ReplyDropped { from: other }
+        | TraceKind::RequestDropped { to: other }
+        | TraceKind::RequestHeld { to: other, is_duplicate: false, .. }
             if is_relevant(other) =>
         {
             Some("silence".to_owned())

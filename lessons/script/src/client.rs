@@ -11,8 +11,10 @@
 //! - Event numbers start at `boot_ms * 1000`, so they keep increasing across a page reload.
 
 mod election;
+mod held;
 pub(crate) mod job;
 mod quorum;
+mod reads;
 mod restore;
 mod value_names;
 
@@ -25,14 +27,17 @@ use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
-use protocol::trace::{Code, JobState, Marker, MessageId, TraceEvent, TraceKind, ValueNames};
+use protocol::trace::{Code, JobState, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
 use protocol::transaction::account::AccountReply;
 
 use crate::{MessageFault, Term};
 
 pub use election::Move;
 use election::ObservedLease;
+pub use held::{HeldRequest, held_requests};
 pub use quorum::Tally;
+pub(crate) use reads::KeyRead;
+use reads::Reads;
 
 /// The state of one client in a script.
 #[derive(Clone, Debug)]
@@ -53,9 +58,10 @@ pub struct Client {
     requested_at_ms: BTreeMap<Name, u64>,
     /// For each object that reported a storage loss: its loss count, and when the report arrived.
     losses: BTreeMap<NodeId, (u64, u64)>,
-    reads: BTreeMap<Label, i64>,
-    /// The version of each key when it was last read.
-    versions: BTreeMap<Label, u64>,
+    /// When the client sent each lease's latest renewal, by its monotonic clock, unless a grant has
+    /// followed.
+    failed_renewals_ms: BTreeMap<Name, u64>,
+    reads: Reads,
     sealed: Sealed,
     paused_since_ms: Option<u64>,
     /// The time at which the run holds the client's clocks. Its events keep real timestamps.
@@ -120,7 +126,7 @@ pub enum Outcome {
     Reply(Reply),
     /// The call failed: `crashed`, `down` or `unreachable`.
     Unavailable(Unavailable),
-    /// No response arrived, because the request or its reply was dropped.
+    /// No response arrived, because the request is lost or held, or its reply is lost.
     Silence,
     /// The result of a local check: `valid`, `expired`, `unknown`, or `follows` in an election.
     Checked(&'static Code),
@@ -175,6 +181,11 @@ pub(crate) fn nonce_of(client: &Label) -> Label {
     Label::try_from(format!("{client}-1")).unwrap_or_else(|_| client.clone())
 }
 
+/// The time between a watchdog's renewals.
+pub(crate) fn renewal_period_ms(ttl_ms: u64) -> u64 {
+    ttl_ms.div_ceil(3)
+}
+
 impl Client {
     /// Creates a client. `boot_ms` is the current time.
     pub fn new(name: Label, boot_ms: u64) -> Self {
@@ -191,8 +202,8 @@ impl Client {
             last_lease: None,
             requested_at_ms: BTreeMap::new(),
             losses: BTreeMap::new(),
-            reads: BTreeMap::new(),
-            versions: BTreeMap::new(),
+            failed_renewals_ms: BTreeMap::new(),
+            reads: Reads::default(),
             sealed: Sealed::default(),
             paused_since_ms: None,
             held_ms: None,
@@ -204,11 +215,6 @@ impl Client {
             unreported: Vec::new(),
             value_names: ValueNames::default(),
         }
-    }
-
-    /// The version of `key` when the client last read it.
-    pub fn version(&self, key: &Label) -> Option<u64> {
-        self.versions.get(key).copied()
     }
 
     /// The client's name, which it also uses as a lease holder.
@@ -258,7 +264,7 @@ impl Client {
                 let token = self.tokens.get(self.last_lease.as_ref()?)?;
                 i64::try_from(token.get()).ok()
             }
-            Term::Read(_, key) => self.reads.get(key).copied(),
+            Term::Read(_, key) => self.latest_read(key)?.value,
         }
     }
 
@@ -328,6 +334,31 @@ impl Client {
         })
     }
 
+    /// How long until a watchdog renews the lease: a third of the TTL after the last renewal, whether
+    /// or not that succeeded. `None` unless the client believes that it holds the lease.
+    pub(crate) fn renews_in_ms(
+        &self,
+        now_ms: u64,
+        (lease, ttl_ms): (&Name, u64),
+        is_monotonic: bool,
+    ) -> Option<u64> {
+        let period_ms = renewal_period_ms(ttl_ms);
+        let due_in_ms =
+            self.left_ms(now_ms, lease, is_monotonic)?.saturating_sub(ttl_ms - period_ms);
+        let retry_at_ms = self.failed_renewals_ms.get(lease).map_or(0, |at_ms| at_ms + period_ms);
+        Some(due_in_ms.max(retry_at_ms.saturating_sub(self.monotonic_ms(now_ms))))
+    }
+
+    /// Notes a request that this client has sent, in a run or in a log that is being restored.
+    fn note_renewal(&mut self, now_ms: u64, sent: &TraceKind) {
+        if let TraceKind::RequestSent {
+            to: NodeId::Object(_, lease), operation: Verb::Renew, ..
+        } = sent
+        {
+            self.failed_renewals_ms.insert(lease.clone(), self.monotonic_ms(now_ms));
+        }
+    }
+
     /// Checks locally whether the lease is still valid, by the wall clock or, with `is_monotonic`,
     /// by the monotonic clock.
     pub fn check(&mut self, now_ms: u64, lease: &Name, is_monotonic: bool) -> Outcome {
@@ -370,6 +401,7 @@ impl Client {
         let fault = self.next_fault.take();
         self.held_at_send_ms.extend(self.held_ms.map(|held_ms| (message.clone(), held_ms)));
         let event = self.named(request.sent_to(to.clone()), &request, None);
+        self.note_renewal(now_ms, &event);
         self.log_event(now_ms, Some(&message), event);
         let fault_event = match fault {
             Some(MessageFault::DropRequest) => Some(TraceKind::RequestDropped { to: to.clone() }),
@@ -378,6 +410,9 @@ impl Client {
             }
             Some(MessageFault::DuplicateRequest) => {
                 Some(TraceKind::RequestDuplicated { to: to.clone() })
+            }
+            Some(fault @ (MessageFault::HoldRequest | MessageFault::HoldDuplicate)) => {
+                Some(held::event(&to, &request, fault))
             }
             Some(MessageFault::DropReply | MessageFault::DelayReply(_)) | None => None,
         };
@@ -394,7 +429,7 @@ impl Client {
         Outgoing { message, to, request, envelope, fault, sent_at_ms: now_ms }
     }
 
-    /// Processes the response to `sent`. `answer` is `None` if the request was dropped.
+    /// Processes the response to `sent`. `answer` is `None` if the request was dropped or held.
     pub fn receive(&mut self, now_ms: u64, sent: &Outgoing, answer: Option<Answer>) -> Outcome {
         let from = sent.to.clone();
         let message = Some(&sent.message);
@@ -447,7 +482,7 @@ impl Client {
                 }
             }
             (Reply::Resource(FenceReply::Value { value, version, .. }), Request::Read(read)) => {
-                self.record_read(&read.key, *value, *version);
+                self.record_read(&sent.to, &read.key, KeyRead { value: *value, version: *version });
             }
             (
                 Reply::Resource(FenceReply::StorageLost { n_losses })
@@ -483,14 +518,6 @@ impl Client {
         }
     }
 
-    fn record_read(&mut self, key: &Label, value: Option<i64>, version: u64) {
-        self.versions.insert(key.clone(), version);
-        match value {
-            Some(value) => self.reads.insert(key.clone(), value),
-            None => self.reads.remove(key),
-        };
-    }
-
     fn apply_lease_reply(&mut self, now_ms: u64, lease: Name, sent_at_ms: u64, reply: &LeaseReply) {
         match reply {
             LeaseReply::Granted { token, ttl_ms, .. } => {
@@ -499,6 +526,7 @@ impl Client {
                 let kind = ObjectKind::Lease;
                 let belief = Belief { kind, token: *token, until_ms, monotonic_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
+                self.failed_renewals_ms.remove(&lease);
                 self.tokens.insert(lease.clone(), *token);
                 self.last_lease = Some(lease.clone());
                 let lease = NodeId::Object(kind, lease);

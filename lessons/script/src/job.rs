@@ -12,7 +12,7 @@ use protocol::ids::Label;
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::server::{Lock, Unlock};
-use protocol::trace::{JobState, JobTurn};
+use protocol::trace::{JobState, JobTurn, ObjectRecord};
 
 use crate::client::Outcome;
 use crate::{
@@ -20,6 +20,7 @@ use crate::{
     Value,
 };
 
+pub(crate) mod deadlines;
 #[cfg(test)]
 mod tests;
 
@@ -51,7 +52,7 @@ impl From<&Outcome> for Response {
     }
 }
 
-/// How a job has left a line, with the condition that stopped it.
+/// How a job has left a line, with the condition of the `stop` or `retry` line that it has taken.
 pub type Turn<'a> = (JobTurn, Option<&'a JobCondition>);
 
 /// One client's view of its job. Times are in ms of held time since the run began.
@@ -85,6 +86,14 @@ impl<'a> Interpreter<'a> {
     /// Whether the client is past the first line of an attempt, and the job has not ended.
     pub fn is_working(self, state: &JobState) -> bool {
         (1..self.job.lines.len()).contains(&state.line)
+    }
+
+    /// Whether a request's idempotency key differs in each attempt.
+    pub(crate) fn has_random_key(self) -> bool {
+        let is_random = |key: &mut Label| key.as_str() == RANDOM;
+        self.job
+            .requests()
+            .any(|it| it.command.clone().idempotency_key_mut().is_some_and(is_random))
     }
 
     /// The next line's request, with the values that the client knows now.
@@ -198,12 +207,12 @@ impl<'a> Interpreter<'a> {
                     return turn;
                 }
                 JobAction::Stop => turn = (JobTurn::Stops, line.condition.as_ref()),
-                JobAction::Retry => state.will_retry = true,
+                JobAction::Retry => (state.will_retry, turn.1) = (true, line.condition.as_ref()),
             }
             state.line = self.first_final();
         }
         if state.will_retry {
-            turn = (JobTurn::Retries, None);
+            turn.0 = JobTurn::Retries;
         }
         self.end_attempt(state);
         turn
@@ -237,7 +246,7 @@ impl<'a> Interpreter<'a> {
             let own = state.variables.iter().find(|(own, _)| own == name);
             Some(own.map_or_else(
                 || match name.as_str() {
-                    NOW => (now_ms / 1_000).cast_signed() + 1,
+                    NOW => deadlines::clock_at(now_ms),
                     ME => self.number,
                     _ => 0,
                 },
@@ -269,6 +278,24 @@ pub fn value_of(outcome: &Outcome) -> i64 {
         Outcome::Reply(Reply::Provider(reply)) => reply.value().unwrap_or(0),
         _ => 0,
     }
+}
+
+/// The values in an object that a job can change. A lock has none, and a value of 0 is left out.
+pub(crate) fn stored_values(record: &ObjectRecord) -> Vec<(&str, i64)> {
+    let mut values: Vec<_> = match record {
+        ObjectRecord::Resource(it) => {
+            it.values.iter().map(|(k, v)| (k.as_str(), v.value)).collect()
+        }
+        ObjectRecord::Shard(it) => it.state.iter().map(|(k, v)| (k.as_str(), *v)).collect(),
+        ObjectRecord::Provider(it) => it
+            .totals
+            .iter()
+            .map(|total| (total.action.as_str(), total.count.cast_signed()))
+            .collect(),
+        _ => Vec::new(),
+    };
+    values.retain(|(_, value)| *value != 0);
+    values
 }
 
 /// Stands for a random ID. It is a hash, so that a run can be repeated.

@@ -4,7 +4,9 @@
 //! the sandbox records an action.
 
 mod amend;
+mod ambiguity;
 mod client_command;
+mod default_rules;
 mod job;
 mod object_command;
 mod parse;
@@ -78,6 +80,12 @@ impl Script {
             let position = self.steps_of(&candidate.id).position(|other| other.id == step)?;
             Some((candidate.id.as_str(), position))
         })
+    }
+
+    /// The lines of the setup and of the steps that run in `variant`.
+    pub(crate) fn lines_of<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a Line> {
+        let steps = self.steps_of(variant).flat_map(|step| &step.lines);
+        self.setup.iter().chain(steps).filter(move |line| line.only.includes(variant))
     }
 
     /// The objects whose rules the setup sets, in order. The diagram shows them from the start.
@@ -310,6 +318,8 @@ pub enum Command {
     SetClock(Label, i64),
     /// `drop request from A`: injects a fault into A's next request.
     Message(Label, MessageFault),
+    /// `deliver request from A nth=2`: one of A's held requests arrives. The oldest is 1.
+    DeliverRequest(Label, u64),
     /// A control command for an object.
     Object(NodeId, ObjectCommand),
     /// `wait 500ms`.
@@ -360,6 +370,10 @@ pub enum MessageFault {
     DelayReply(u64),
     /// `duplicate request from A`: the request arrives twice.
     DuplicateRequest,
+    /// `hold request from A`: the client times out, and the request stays in flight.
+    HoldRequest,
+    /// `hold duplicate from A`: the request runs, and a duplicate stays in flight.
+    HoldDuplicate,
 }
 
 /// An assertion about the invariants or an object's state.

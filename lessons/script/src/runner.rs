@@ -29,11 +29,13 @@ mod expiry;
 mod flight;
 mod gateway;
 mod held_delays;
+mod held_requests;
 mod held_time;
+mod idle;
 mod injected;
 mod job;
 mod manual;
-mod named_leases;
+mod new_nodes;
 mod objects;
 mod polling;
 mod step_id;
@@ -57,7 +59,7 @@ use protocol::trace::{Code, Marker, TraceEvent, TraceKind};
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
 use crate::driver::{Driver, DriverError};
-use crate::{ClientCommand, Command, Line, ObjectCommand, Script, Step};
+use crate::{ClientCommand, Command, Line, ObjectCommand, Script, ScriptError, Step};
 
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
@@ -288,6 +290,9 @@ impl<D: Driver + 'static> Runner<D> {
         if self.is_set_up {
             return Ok(());
         }
+        if let Some(ScriptError { line, text, problem }) = self.script.ambiguity(&self.variant) {
+            return Err(RunError { line, command: text, problem });
+        }
         self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
         for (key, names) in self.script.declarations.values.clone() {
             self.queue_lab_event(TraceKind::ValuesNamed { key, names });
@@ -295,7 +300,7 @@ impl<D: Driver + 'static> Runner<D> {
         for rule in self.script.rules.clone() {
             self.queue_lab_event(TraceKind::RuleStated { rule });
         }
-        let mut setup = self.script.setup_with_job_rules(&self.variant);
+        let mut setup = self.script.setup_with_default_rules(&self.variant);
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
         // After another change to the object's rules, the preset undoes that change and must run.
@@ -434,6 +439,7 @@ impl<D: Driver + 'static> Runner<D> {
                 let fault = self.stretch_fault(*fault);
                 self.client_mut(client)?.set_fault(fault);
             }
+            Command::DeliverRequest(client, nth) => self.deliver_request(client, *nth).await?,
             Command::Wait(ms) => self.wait(*ms).await?,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
             Command::Note(text) => {

@@ -16,27 +16,36 @@
 //! state of the whole system is only a few numbers.
 //!
 //! The search finishes all runs without a fault, then all runs with one, and so on, each breadth first.
-//! A failing run therefore has the fewest faults, and among those the fewest moves.
+//! A failing run therefore has the fewest faults, and among those the fewest moves. A client that
+//! keeps starting over can make the states endless, so a run that reaches the bound on attempts goes
+//! on in one order only, without faults.
 //!
-//! Invariant: it says that the rules hold only after it has visited every state within its bounds.
+//! Invariant: it says that the rules hold only after it has visited every state within its bounds,
+//! brought every run to an end, and tested every rule.
 
 mod clients;
+mod coverage;
 mod fair_run;
+mod moves;
+mod network;
 mod objects;
+mod progress;
 mod setup;
 mod story;
 mod system;
 #[cfg(test)]
 mod tests;
-
-use std::collections::BTreeSet;
+mod time;
 
 use indexmap::IndexSet;
-use rustc_hash::{FxBuildHasher, FxHashSet};
-use serde::{Deserialize, Serialize};
+use rustc_hash::FxBuildHasher;
 
-use crate::{ClientCommand, JobFault, Script, Term};
-pub use system::{Loss, Move};
+use crate::Script;
+use coverage::Coverage;
+use fair_run::{Ending, FairRun, IdleExits};
+pub use moves::{Mishap, Move};
+use objects::id;
+pub use progress::{Caveat, Progress, Request, Status};
 use system::{State, System};
 
 /// The most faults in one run, unless the caller sets another limit.
@@ -45,67 +54,46 @@ pub const FAULTS_MAX: u8 = 3;
 pub const CLIENTS_MAX: usize = 3;
 /// The most objects in the script.
 pub const OBJECTS_MAX: usize = 6;
-/// The most attempts of one client.
-pub const ATTEMPTS_MAX: u32 = 5;
+/// The attempts of one client that are tried in every order, besides the iterations of a job's loop.
+pub const ATTEMPTS_MAX: u8 = 5;
+/// The most turns that a client gets to finish a run that has reached the bound on attempts.
+pub const TURNS_MAX: usize = 200;
+/// Once the rules can no longer hold, a fair run only looks for a broken one, and so ends sooner.
+const TURNS_AFTER_TROUBLE: usize = 8;
 /// The search stops at this many states, which take about 200 MB.
 pub const STATES_MAX: usize = 2_000_000;
 /// A state of one client or one object takes as much memory as this many states of the system.
 const PART_WEIGHT: usize = 30;
 
-/// What a search has found so far.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Status {
-    /// It has more states to visit.
-    Searching,
-    /// A run breaks a rule.
-    Broken,
-    /// No run breaks a rule, but after one of them a client never finishes.
-    Stuck,
-    /// No run within the bounds breaks a rule.
-    Holds,
-    /// It has reached [`STATES_MAX`]. It has visited all runs with fewer faults than it reports.
-    Incomplete,
-}
-
-/// A search's status, with its evidence.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Progress {
-    /// What the search has found.
-    pub status: Status,
-    /// How many states it has visited.
-    pub n_states: usize,
-    /// The faults in the failing run, or else in the runs that it has got to.
-    pub n_faults: u8,
-    /// The broken rule's title, or the stuck client's name.
-    pub subject: String,
-    /// The failing run, as a script's steps.
-    pub steps: String,
-}
-
-/// What a page asks its Web Worker to search.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Request {
-    /// The script's text.
-    pub script: String,
-    /// The variant whose setup runs.
-    pub variant: String,
-}
-
 /// How a state was first reached.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 struct Origin {
     parent: u32,
     last: Option<Move>,
     n_moves: u16,
+    n_faults: u8,
+    /// How often each client has started over, and then how often any has for a loop.
+    n_retries: [u8; CLIENTS_MAX + 1],
+    has_fair_run: bool,
+}
+
+/// A bad ending of the fair run from a stored state.
+#[derive(Clone, Copy)]
+struct Trouble {
+    ending: Ending,
+    state: usize,
 }
 
 /// A search in progress.
 pub struct Search<'a> {
     system: System<'a>,
     faults_max: u8,
+    /// The retries that a run without faults needs for its loops. They come before any others.
+    n_iterations: u8,
     states_max: usize,
-    /// In the order of their faults, and then of their moves.
-    states: IndexSet<State, FxBuildHasher>,
+    /// In the order of their faults, and then of their moves. A state is stored again, with the next
+    /// number, only if a run reaches it with more attempts left for some client.
+    states: IndexSet<(State, u32), FxBuildHasher>,
     origins: Vec<Origin>,
     /// The moves before the first state.
     opening: Vec<Move>,
@@ -116,10 +104,10 @@ pub struct Search<'a> {
     next: usize,
     /// The next state of the previous layer to continue with a fault.
     next_faulty: usize,
-    /// States from which every client is known to finish.
-    finishing: FxHashSet<State>,
-    /// The first run after which a client never finishes, with its faults and that client.
-    stuck: Option<(Vec<Move>, u8, usize)>,
+    coverage: Coverage,
+    idle_exits: IdleExits,
+    /// The first of the worst kind so far.
+    trouble: Option<Trouble>,
     failure: Vec<Move>,
     result: Option<Progress>,
 }
@@ -135,13 +123,16 @@ impl<'a> Search<'a> {
 
     /// Like [`Self::new`], but every run starts with these moves, which count as no fault.
     pub fn after(script: &'a Script, variant: &str, opening: &[Move]) -> Result<Self, String> {
-        let (mut system, mut state) = setup::system(script, variant)?;
+        let mut system = setup::system(script, variant)?;
+        let (idle_exits, n_iterations) = fair_run::survey(&mut system)?;
+        let mut state = system.first;
         for next in opening {
-            state = system.apply(&state, *next)?.ok_or("an opening move is not possible")?;
+            state = system.apply(&state, *next)?.ok_or("an opening move is not possible")?.state;
         }
         let mut search = Self {
             system,
             faults_max: FAULTS_MAX,
+            n_iterations: n_iterations.try_into().unwrap_or(u8::MAX),
             states_max: STATES_MAX,
             states: IndexSet::default(),
             origins: Vec::new(),
@@ -150,13 +141,13 @@ impl<'a> Search<'a> {
             layer_start: 0,
             next: 0,
             next_faulty: 0,
-            finishing: FxHashSet::default(),
-            stuck: None,
+            coverage: Coverage::default(),
+            idle_exits,
+            trouble: None,
             failure: Vec::new(),
             result: None,
         };
-        search.visit(state, Origin { parent: 0, last: None, n_moves: 0 })?;
-        search.check_progress(0)?;
+        search.visit(state, Origin::default(), true)?;
         Ok(search)
     }
 
@@ -186,12 +177,13 @@ impl<'a> Search<'a> {
 
     fn step(&mut self) -> Result<(), String> {
         if self.states.len() + PART_WEIGHT * self.system.n_parts() >= self.states_max {
-            self.result = Some(self.progress(Status::Incomplete));
-            return Ok(());
+            return self.conclude(false);
         }
         let depth = |index: usize| self.origins[index].n_moves;
         let free = (self.next < self.states.len()).then(|| depth(self.next));
         let faulty = (self.next_faulty < self.layer_start).then(|| depth(self.next_faulty));
+        // A fair run is not the shortest, so the rule that it breaks waits for the end of its layer.
+        let is_broken = self.trouble.is_some_and(|it| matches!(it.ending, Ending::Broken(_)));
         // Of two runs that are equally long, the one whose fault strikes later is the plainer story.
         if faulty.is_some() && (free.is_none() || faulty <= free) {
             self.next_faulty += 1;
@@ -199,121 +191,167 @@ impl<'a> Search<'a> {
         } else if free.is_some() {
             self.next += 1;
             self.expand(self.next - 1, false)
-        } else if self.n_faults < self.faults_max {
+        } else if self.n_faults < self.faults_max && !is_broken {
             (self.n_faults, self.layer_start) = (self.n_faults + 1, self.states.len());
             Ok(())
         } else {
-            self.result = Some(match self.stuck.take() {
-                Some((moves, n_faults, client)) => {
-                    let subject = self.system.name(client).to_owned();
-                    Progress { n_faults, ..self.fail(Status::Stuck, subject, moves)? }
-                }
-                None => self.progress(Status::Holds),
-            });
-            Ok(())
+            self.conclude(true)
         }
     }
 
     fn expand(&mut self, index: usize, is_faulty: bool) -> Result<(), String> {
-        let (state, origin) = (self.states[index], self.origins[index]);
+        let (state, origin) = (self.states[index].0, self.origins[index]);
+        let is_at_bound = origin.n_retries[..CLIENTS_MAX].contains(&ATTEMPTS_MAX);
         let moves = match is_faulty {
+            _ if is_at_bound => Vec::new(),
             true => self.system.faults(&state),
             false => self.system.moves(&state, origin.last),
         };
-        let mut can_move = is_faulty;
+        let mut can_go_on = is_faulty || state.must_wait || self.system.is_over(&state);
         for last in moves {
-            let Some(next) = self.system.apply(&state, last)? else { continue };
-            can_move = true;
-            let parent = u32::try_from(index).map_err(|error| error.to_string())?;
-            let is_new = !self.system.exceeds_attempts(&next)
-                && self.visit(
-                    next,
-                    Origin { parent, last: Some(last), n_moves: origin.n_moves + 1 },
-                )?;
+            let Some(step) = self.system.apply(&state, last)? else { continue };
+            // A held request may never arrive.
+            can_go_on |= !matches!(last, Move::Deliver(_));
+            self.coverage.searched.extend(step.line);
+            let mut next = Origin {
+                parent: id(index),
+                last: Some(last),
+                n_moves: origin.n_moves + 1,
+                n_faults: self.n_faults,
+                n_retries: origin.n_retries,
+                has_fair_run: false,
+            };
+            let is_looping = origin.n_retries[CLIENTS_MAX] < self.n_iterations;
+            if let Some(client) = step.retrying {
+                next.n_retries[if is_looping { CLIENTS_MAX } else { client }] += 1;
+            }
+            let n_states = self.states.len();
+            let reached = self.visit(step.state, next, step.state.objects != state.objects)?;
             if self.result.is_some() {
                 return Ok(());
             }
-            if is_new && (is_faulty || state.must_wait) {
-                self.check_progress(self.states.len() - 1)?;
+            // A run that retries into a known state may do so forever, and never reach the bound. A
+            // poll is finished at once, or else its story would have every poll up to the bound.
+            let is_poll = !is_looping && step.line.is_some_and(|it| self.system.takes_retry(it));
+            if !is_faulty && (step.retrying.is_some() && reached < n_states || is_poll) {
+                self.finish(reached)?;
             }
         }
-        if can_move { Ok(()) } else { self.check_progress(index) }
+        if can_go_on { Ok(()) } else { self.finish(index) }
     }
 
-    /// Stores a state, and ends the search if it breaks a rule. Returns whether it is new.
-    fn visit(&mut self, state: State, origin: Origin) -> Result<bool, String> {
-        let (index, is_new) = self.states.insert_full(state);
-        if is_new {
-            self.origins.push(origin);
-            if let Some(rule) = self.system.broken_rule(&state) {
-                self.result =
-                    Some(self.fail(Status::Broken, rule.title.clone(), self.path(index))?);
+    /// Stores a state unless it is known, and ends the search if it breaks a rule. Returns its index.
+    fn visit(
+        &mut self,
+        state: State,
+        origin: Origin,
+        has_new_values: bool,
+    ) -> Result<usize, String> {
+        let mut number = 0;
+        while let (index, false) = self.states.insert_full((state, number)) {
+            let known = self.origins[index].n_retries;
+            if known.iter().zip(origin.n_retries).all(|(known, new)| *known <= new) {
+                return Ok(index);
             }
+            number += 1;
         }
-        Ok(is_new)
-    }
-
-    /// Notes the run to a state if a client never finishes after it.
-    fn check_progress(&mut self, index: usize) -> Result<(), String> {
-        if self.stuck.is_none()
-            && !self.states[index].must_wait
-            && let Some((client, rest)) =
-                fair_run::stuck_client(&mut self.system, self.states[index], &mut self.finishing)?
+        let (index, is_over) = (self.origins.len(), self.system.is_over(&state));
+        self.origins.push(origin);
+        if (has_new_values || is_over)
+            && let Some(rule) = self.coverage.judge(&self.system, &state, is_over)
         {
-            self.stuck = Some(([self.path(index), rest].concat(), self.n_faults, client));
+            self.fail(Ending::Broken(rule), self.path(index), self.n_faults)?;
+        }
+        Ok(index)
+    }
+
+    /// Continues from a state in a fair run, and notes any bad ending.
+    fn finish(&mut self, index: usize) -> Result<(), String> {
+        if !std::mem::replace(&mut self.origins[index].has_fair_run, true) {
+            let turns_max = if self.trouble.is_some() { TURNS_AFTER_TROUBLE } else { TURNS_MAX };
+            let ending = self.fair_run(index, turns_max)?.ending;
+            if ending.severity() > self.trouble.map_or(0, |worst| worst.ending.severity()) {
+                self.trouble = Some(Trouble { ending, state: index });
+            }
         }
         Ok(())
     }
 
-    fn path(&self, index: usize) -> Vec<Move> {
-        let parent = |it: &&Origin| it.last.map(|_| &self.origins[it.parent as usize]);
-        let origins = std::iter::successors(Some(&self.origins[index]), parent);
-        let mut moves = Vec::from_iter(origins.filter_map(|origin| origin.last));
-        moves.extend(self.opening.iter().rev());
-        moves.reverse();
-        moves
+    fn fair_run(&mut self, index: usize, turns_max: usize) -> Result<FairRun, String> {
+        let state = self.states[index].0;
+        fair_run::finish(&mut self.system, &mut self.coverage, &self.idle_exits, state, turns_max)
     }
 
-    fn fail(
-        &mut self,
-        status: Status,
-        subject: String,
-        moves: Vec<Move>,
-    ) -> Result<Progress, String> {
+    /// Ends the search, which `is_complete` if no state is left.
+    fn conclude(&mut self, is_complete: bool) -> Result<(), String> {
+        let mut caveats = self.coverage.caveats(&self.system);
+        match self.trouble {
+            Some(Trouble { ending: Ending::Endless(client), .. }) => {
+                caveats.insert(0, Caveat::NeverEnds(self.system.name(client).to_owned()));
+            }
+            Some(trouble) => {
+                let moves = self.shortest_run(trouble)?;
+                return self.fail(trouble.ending, moves, self.origins[trouble.state].n_faults);
+            }
+            None => {}
+        }
+        self.result = Some(match caveats.iter().any(Caveat::is_inconclusive) {
+            _ if !is_complete => self.progress(Status::Incomplete),
+            true => Progress { caveats, ..self.progress(Status::Inconclusive) },
+            false => Progress { caveats, ..self.progress(Status::Holds) },
+        });
+        Ok(())
+    }
+
+    /// The run to a trouble's state has attempts that only reach the bound. This leaves it at the
+    /// first state after its last fault from which the fair run ends in the same way.
+    fn shortest_run(&mut self, trouble: Trouble) -> Result<Vec<Move>, String> {
+        let origins = self.ancestors(trouble.state);
+        let is_fault = |index: &usize| self.origins[*index].last.is_none_or(Move::is_fault);
+        let first = origins.iter().rposition(is_fault).unwrap_or(0);
+        for &index in &origins[first..] {
+            let run = self.fair_run(index, TURNS_MAX)?;
+            if run.ending == trouble.ending {
+                return Ok([self.path(index), run.moves].concat());
+            }
+        }
+        Err("the failing run can't be repeated".to_owned())
+    }
+
+    /// The states on the way to a state, from the first state to itself.
+    fn ancestors(&self, index: usize) -> Vec<usize> {
+        let parent = |it: &usize| self.origins[*it].last.map(|_| self.origins[*it].parent as usize);
+        let mut all = Vec::from_iter(std::iter::successors(Some(index), parent));
+        all.reverse();
+        all
+    }
+
+    fn path(&self, index: usize) -> Vec<Move> {
+        let moves = self.ancestors(index).into_iter().filter_map(|it| self.origins[it].last);
+        self.opening.iter().copied().chain(moves).collect()
+    }
+
+    fn fail(&mut self, ending: Ending, moves: Vec<Move>, n_faults: u8) -> Result<(), String> {
+        let (status, subject) = match ending {
+            Ending::Broken(rule) => (Status::Broken, self.system.script.rules[rule].title.clone()),
+            Ending::Stuck(client) => (Status::Stuck, self.system.name(client).to_owned()),
+            Ending::Done | Ending::Endless(_) => return Ok(()),
+        };
         let steps = story::steps(&mut self.system, &moves)?;
         self.failure = moves;
-        Ok(Progress { subject, steps, ..self.progress(status) })
+        self.result = Some(Progress { subject, steps, n_faults, ..self.progress(status) });
+        Ok(())
     }
 
     fn progress(&self, status: Status) -> Progress {
-        let (subject, steps) = Default::default();
-        Progress { status, n_states: self.states.len(), n_faults: self.n_faults, subject, steps }
+        let (subject, steps, caveats) = Default::default();
+        let (n_states, n_faults, n_iterations) =
+            (self.states.len(), self.n_faults, self.n_iterations);
+        Progress { status, n_states, n_faults, n_iterations, subject, steps, caveats }
     }
 }
 
 impl Script {
-    /// The kinds of fault that the search injects.
-    pub fn searched_faults(&self) -> &[JobFault] {
-        if self.faults.is_empty() { &JobFault::USUAL } else { &self.faults }
-    }
-
-    /// The durations in the jobs' values and conditions, shortest first. Unless a client is paused
-    /// meanwhile, letting one pass counts as a fault of its own.
-    pub fn timeouts_ms(&self, variant: &str) -> Vec<u64> {
-        let mut timeouts_ms = BTreeSet::new();
-        for line in self.jobs_of(variant).flat_map(|job| &job.lines) {
-            let mut command = line.request().map(|request| request.command.clone());
-            let sent = command.iter_mut().flat_map(ClientCommand::values_mut).map(|it| &*it);
-            let compared = line.condition.iter().flat_map(|it| [&it.left, &it.right]);
-            for (_, term) in sent.chain(compared).flat_map(|sum| &sum.terms) {
-                if let Term::Seconds(seconds) = term {
-                    timeouts_ms.insert(seconds.unsigned_abs() * 1_000);
-                }
-            }
-        }
-        Vec::from_iter(timeouts_ms)
-    }
-
     /// Whether every step is one that the search has written.
     pub fn has_only_found_steps(&self) -> bool {
         self.steps.iter().all(|step| step.id.starts_with(story::STEP_PREFIX))

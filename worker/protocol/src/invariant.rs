@@ -60,7 +60,10 @@ pub struct Checkers {
     applied_ids: BTreeSet<(NodeId, Label)>,
     /// Each shard's highest sequence number.
     numbers: BTreeMap<NodeId, u64>,
-    shard_of_key: BTreeMap<Label, NodeId>,
+    /// The shards that have written each key, with the latest last.
+    shards_of_key: BTreeMap<Label, Vec<NodeId>>,
+    /// The shards that have been opened or sealed under a shard map.
+    mapped: BTreeSet<NodeId>,
     sealed: BTreeSet<NodeId>,
     history: history::History,
     holders: holders::Holders,
@@ -168,9 +171,11 @@ impl Checkers {
             }
             TraceKind::WriteApplied { .. } => self.observe_write(event),
             TraceKind::ShardSealed { .. } => {
+                self.mapped.insert(event.node.clone());
                 self.sealed.insert(event.node.clone());
             }
             TraceKind::ShardOpened { .. } => {
+                self.mapped.insert(event.node.clone());
                 self.sealed.remove(&event.node);
             }
             TraceKind::OperationApplied { .. } => self.observe_operation(event),
@@ -336,9 +341,16 @@ impl Checkers {
         self.check_shard_of_key(event, key);
     }
 
+    /// Only a shard map makes two shards parts of one key space. Without one, a key that has the same
+    /// name in both is two keys.
     fn check_shard_of_key(&mut self, event: &TraceEvent, key: &Label) {
         self.check_seal(event, key);
-        let other = self.shard_of_key.insert(key.clone(), event.node.clone());
+        let writers = self.shards_of_key.entry(key.clone()).or_default();
+        let shares_map =
+            |other: &&NodeId| self.mapped.contains(other) || self.mapped.contains(&event.node);
+        let other = writers.iter().rfind(|it| **it == event.node || shares_map(it)).cloned();
+        writers.retain(|writer| *writer != event.node);
+        writers.push(event.node.clone());
         if let Some(other) =
             other.filter(|other| *other != event.node && !self.sealed.contains(other))
         {

@@ -122,6 +122,8 @@ fn is_client_event(kind: &TraceKind) -> bool {
             | TraceKind::RequestDropped { .. }
             | TraceKind::RequestDelayed { .. }
             | TraceKind::RequestDuplicated { .. }
+            | TraceKind::RequestHeld { .. }
+            | TraceKind::RequestReleased { .. }
             | TraceKind::ReplyReceived { .. }
             | TraceKind::ReplyDropped { .. }
             | TraceKind::ReplyFailed { .. }

@@ -105,6 +105,7 @@ pub(super) const THEMES: [Theme; 4] = [
 /// Commands for any theme. `REQUEST` is a request to the object under test.
 pub(super) const COMMON_EXTRAS: &[&str] = &[
     "{drop request from A|drop reply to A|duplicate request from A}; A REQUEST",
+    "hold {request|duplicate} from A; A REQUEST; deliver request from A",
     "delay {request from|reply to} A 100ms; A REQUEST",
     "start A REQUEST; pause A; resume A; finish A",
     "clock A {+2h|-2h|0}",

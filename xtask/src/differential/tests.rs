@@ -38,15 +38,15 @@ fn the_default_seeds_cover_every_command_and_every_fault_on_every_kind_of_object
         scripts.flat_map(|script| script.steps).flat_map(|step| step.commands).collect();
 
     // A job runs in the client, and reaches the Worker only as the requests below.
-    assert_covers!(all.iter(), Command: Client, Finish, Pause, Resume, SetClock, Message, Object, Wait,
-        WaitExpiry, WaitField, Delivery, Expect, Note; except Job);
+    assert_covers!(all.iter(), Command: Client, Finish, Pause, Resume, SetClock, Message, DeliverRequest,
+        Object, Wait, WaitExpiry, WaitField, Delivery, Expect, Note; except Job);
     assert_covers!(select!(all, Command::Client { action, .. } => action), ClientCommand: Acquire, Renew,
         Release, ForceRelease, Redlock, Elect, Through, Check, Claim, Read, Write, Apply, Provider, Seal, Open,
         Run, Resolve, Send);
     assert_covers!(select!(all, Command::Object(_, command) => command), ObjectCommand: Rules, Crash,
         Restart, Clock, Fault, Waiting, Heal, Alarm);
     assert_covers!(select!(all, Command::Message(_, fault) => fault), MessageFault: DropRequest,
-        DropReply, DelayRequest, DelayReply, DuplicateRequest);
+        DropReply, DelayRequest, DelayReply, DuplicateRequest, HoldRequest, HoldDuplicate);
     assert_covers!(select!(all, Command::Expect(expectation) => expectation), Expectation: Broken,
         Holds, AllHold, Field);
     assert_covers!(select!(all, Command::Object(_, ObjectCommand::Alarm(action)) => action),

@@ -1,5 +1,7 @@
 //! The stages that run the build on workerd.
 
+use std::fs;
+
 use anyhow::Result;
 
 use crate::build::{self, sizes};
@@ -99,6 +101,10 @@ pub(super) fn live(context: &Context<'_>) -> Result<Report> {
         let mut args = vec!["differential", server.url()];
         args.extend(is_weekly.then_some("--scripts=216"));
         report += run("differential test", &args, None)?;
+        let options = search_scripts(context)?;
+        let mut args = vec!["smoke", server.url()];
+        args.extend(options.iter().map(String::as_str));
+        report += run("the search's runs", &args, None)?;
     }
     drop(server);
     // The golden stage covers reordering for every lesson, but not separate isolates.
@@ -109,6 +115,24 @@ pub(super) fn live(context: &Context<'_>) -> Result<Report> {
         report += run(&format!("lesson scripts with {mode}"), &args, lesson)?;
     }
     Ok(report)
+}
+
+/// The `--script` options for the failing runs that the search's tests have found, and for the faults
+/// that they have injected.
+fn search_scripts(context: &Context<'_>) -> Result<Vec<String>> {
+    let mut options = Vec::new();
+    for folder in ["verdicts", "injected"] {
+        for entry in fs::read_dir(context.project.path("lessons/script/tests").join(folder))? {
+            let path = entry?.path();
+            if path.extension() == Some("txt".as_ref())
+                && fs::read_to_string(&path)?.contains("step ")
+            {
+                options.push(format!("--script={}", path.display()));
+            }
+        }
+    }
+    options.sort();
+    Ok(options)
 }
 
 pub(super) fn examples(context: &Context<'_>) -> Result<Report> {

@@ -2,8 +2,8 @@
 
 pub mod sweep;
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 /// The files and subfolders in a folder, sorted. It skips hidden ones, which macOS and editors leave
 /// in any folder.
@@ -46,13 +46,24 @@ pub fn script_folders() -> impl Iterator<Item = (String, PathBuf)> {
     ["course", "tests/scripts"].into_iter().flat_map(below)
 }
 
+/// Keeps a generated file equal to `text`. With `UPDATE_GOLDEN` set, this writes it.
+#[track_caller]
+pub fn assert_current(path: impl AsRef<Path>, text: &str) {
+    let path = path.as_ref();
+    if !fs::read_to_string(path).is_ok_and(|stored| stored == text) {
+        let (file, may_write) = (path.display(), env::var_os("UPDATE_GOLDEN").is_some());
+        assert!(may_write, "{file} is outdated: run with UPDATE_GOLDEN=1, and read the diff");
+        fs::write(path, text).unwrap_or_else(|error| panic!("cannot write {file}: {error}"));
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn hidden_files_and_other_extensions_are_skipped() {
-        let folder = std::env::temp_dir().join(format!("fencepost-files-{}", std::process::id()));
+        let folder = env::temp_dir().join(format!("fencepost-files-{}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
         for name in ["b.txt", "a.txt", ".DS_Store", "._a.txt", "a.txt~"] {
             fs::write(folder.join(name), "").unwrap();

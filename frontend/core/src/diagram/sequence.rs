@@ -105,6 +105,8 @@ pub struct Call<'a> {
     pub reports: Option<&'a TraceEvent>,
     /// Whether the network made this copy.
     pub is_duplicate: bool,
+    /// Whether the network has held this copy, so that no client waits for its response.
+    pub is_abandoned: bool,
     /// Whether a client asks for a transfer that it or another client has already asked for.
     pub is_retry: bool,
     /// The version of the key afterward, where writes compare versions.

@@ -87,6 +87,10 @@ pub(crate) enum Mishap {
     ResponseLost,
     Delayed,
     Duplicated,
+    /// The network held the request, so its client gave up on it.
+    TimedOut,
+    /// A held request arrived after all.
+    Late,
 }
 
 /// Collects the links among the events before `end`, from `start` on.
@@ -213,7 +217,7 @@ impl Search<'_> {
                 self.transaction(transaction);
                 continue;
             }
-            self.faults_of(index, &[Mishap::Delayed]);
+            self.faults_of(index, &[Mishap::Delayed, Mishap::TimedOut, Mishap::Late]);
             let event = log.at(index);
             let is_copy =
                 |other: &usize| *other != index && log.at(*other).request == event.request;
@@ -312,7 +316,8 @@ impl Search<'_> {
             if is_update
                 && trip.result.is_none()
                 && objects.contains(&&trip.message.to)
-                && let Some(mishap @ (Mishap::Lost | Mishap::Failed)) = mishap(&event.kind)
+                && let Some(mishap @ (Mishap::Lost | Mishap::Failed | Mishap::TimedOut)) =
+                    mishap(&event.kind)
             {
                 self.add(index, LinkKind::Network(mishap));
             }
@@ -405,7 +410,9 @@ fn mishap(event: &TraceKind) -> Option<Mishap> {
         }
         (RequestDelayed { .. } | MessageDelayed { .. }, _)
         | (CallDisturbed { .. }, Code::Delayed) => Mishap::Delayed,
-        (RequestDuplicated { .. } | MessageDuplicated { .. }, _)
+        (RequestHeld { is_duplicate: false, .. }, _) => Mishap::TimedOut,
+        (RequestReleased { .. }, _) => Mishap::Late,
+        (RequestDuplicated { .. } | RequestHeld { .. } | MessageDuplicated { .. }, _)
         | (CallDisturbed { .. }, Code::Doubled) => Mishap::Duplicated,
         (ReplyFailed { .. } | MessageFailed { .. } | CallDisturbed { .. }, _) => Mishap::Failed,
         _ => return None,

@@ -193,8 +193,10 @@ impl Snapshot {
         }
     }
 
+    /// The open trips that `node` has not given up on.
     pub(crate) fn open_trips_from(&self, node: &NodeId) -> impl Iterator<Item = &Trip> {
-        self.open_trips.iter().filter(move |trip| trip.message.from.as_ref() == Some(node))
+        let awaited = self.open_trips.iter().filter(|trip| !trip.is_abandoned);
+        awaited.filter(move |trip| trip.message.from.as_ref() == Some(node))
     }
 
     fn apply_trip(&mut self, trip: &Trip) {

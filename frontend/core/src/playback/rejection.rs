@@ -33,6 +33,8 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<&Code> {
         | TraceKind::RequestDropped { .. }
         | TraceKind::RequestDelayed { .. }
         | TraceKind::RequestDuplicated { .. }
+        | TraceKind::RequestHeld { .. }
+        | TraceKind::RequestReleased { .. }
         | TraceKind::ReplyReceived { .. }
         | TraceKind::ReplyDropped { .. }
         | TraceKind::ReplyFailed { .. }

@@ -90,6 +90,12 @@ fn advance(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>) -> usize {
             copies[last].is_delayed = true;
             return last;
         }
+        RequestHeld { is_duplicate, .. } => {
+            let position = if *is_duplicate { duplicate(index, copies) } else { last };
+            (copies[position].is_delayed, copies[position].is_abandoned) = (true, true);
+            (position, Fate::Held)
+        }
+        RequestReleased { .. } => (last, Fate::InTransit),
         MessageHeld { number, .. } => {
             let position = numbered(number);
             copies[position].number = Some(*number);
@@ -160,6 +166,11 @@ fn respond(trip: &mut Trip, index: usize, loss: Option<Loss>) -> usize {
 /// Gives a result to the copy that caused it. A client's request arrives with its result.
 fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest: usize) -> usize {
     let index = log.len();
+    let is_released = |copy: &Trip| copy.is_abandoned && copy.fate == Fate::InTransit;
+    if let Some(position) = copies.iter().position(is_released) {
+        (copies[position].fate, copies[position].result) = (Fate::Arrived(index), Some(index));
+        return position;
+    }
     let Trip { message, result, response, .. } = &copies[latest];
     if message.is_rpc() {
         copies[latest].result.get_or_insert(index);
@@ -190,9 +201,9 @@ fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest
         None if response.is_some() && !is_repeatable(&event.kind) => return latest,
         _ => {}
     }
-    let waiting = copies
-        .iter()
-        .position(|copy| copy.result.is_none() && !matches!(copy.fate, Fate::Lost(..)));
+    let waiting = copies.iter().position(|copy| {
+        copy.result.is_none() && !matches!(copy.fate, Fate::Lost(..) | Fate::Held)
+    });
     let position = match waiting {
         Some(position) => position,
         // A client that logs nothing can retry with the same ID.

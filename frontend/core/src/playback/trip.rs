@@ -36,6 +36,8 @@ pub(crate) struct Trip {
     /// Its number in the sender's outbox, if it has been held.
     pub(crate) number: Option<u64>,
     pub(crate) is_delayed: bool,
+    /// Whether the network has held this copy of a request, so that no client waits for its response.
+    pub(crate) is_abandoned: bool,
     /// What the recipient did with it.
     pub(crate) result: Option<usize>,
     /// The event with which a client got the response, or lost it.
@@ -95,6 +97,7 @@ impl Trip {
             fate,
             number: None,
             is_delayed: false,
+            is_abandoned: false,
             result: None,
             response: None,
         }
@@ -107,7 +110,7 @@ impl Trip {
 
     /// Whether the log will show more of it: its end, or the response that its client waits for.
     pub(super) fn is_open(&self) -> bool {
-        if self.message.is_rpc() {
+        if self.message.is_rpc() || self.is_abandoned {
             return matches!(self.fate, Fate::InTransit | Fate::Held);
         }
         // An object may log nothing for a duplicate, or for an untraced request.

@@ -148,6 +148,7 @@ pub(crate) fn sandbox() -> String {
         ("Objects in a search", count(script::search::OBJECTS_MAX as u64)),
         ("Faults in one run of a search", count(script::search::FAULTS_MAX)),
         ("Attempts per client in a search", count(script::search::ATTEMPTS_MAX)),
+        ("Turns to finish a longer run in a search", count(script::search::TURNS_MAX as u64)),
         ("States in a search", count(script::search::STATES_MAX as u64)),
         (
             "Memory at which the model checker stops, in bytes",

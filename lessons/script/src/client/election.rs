@@ -8,7 +8,7 @@ use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind, Value};
 use protocol::object::Request;
 use protocol::trace::TraceKind;
 
-use super::{Belief, Client};
+use super::{Belief, Client, KeyRead};
 
 /// A candidate's cached copy of a lease.
 #[derive(Clone, Debug)]
@@ -146,7 +146,8 @@ impl Client {
     fn record_election_counters(&mut self, version: u64, transitions: u64) {
         for (key, number) in [("version", version), ("transitions", transitions)] {
             let number = i64::try_from(number).unwrap_or(Value::MAX);
-            self.reads.insert(Label::try_from(key).expect("a label"), number);
+            let read = KeyRead { value: Some(number), version };
+            self.reads.latest.insert(Label::try_from(key).expect("a label"), read);
         }
     }
 

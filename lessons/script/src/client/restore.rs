@@ -11,7 +11,7 @@ use protocol::control::HeldClocks;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{Code, ObjectRecord, TraceEvent, TraceKind};
 
-use super::{Belief, Client, Sealed};
+use super::{Belief, Client, KeyRead, Sealed};
 
 impl Client {
     /// Rebuilds the client by replaying `log`. `boot_ms` is the current time.
@@ -42,13 +42,17 @@ impl Client {
                 let (kind, token, until_ms) = (*kind, *token, *until_ms);
                 let belief = Belief { kind, token, until_ms, monotonic_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
+                self.failed_renewals_ms.remove(lease);
                 if kind == ObjectKind::Apiserver {
                     self.terms.insert(lease.clone(), token);
                 }
                 self.tokens.insert(lease.clone(), token);
                 self.last_lease = Some(lease.clone());
             }
-            kind @ TraceKind::RequestSent { .. } => self.count_lock_value(kind),
+            kind @ TraceKind::RequestSent { .. } => {
+                self.count_lock_value(kind);
+                self.note_renewal(event.at_ms, kind);
+            }
             TraceKind::BeliefLost { lease: NodeId::Object(_, lease), .. } => {
                 self.beliefs.remove(lease);
             }
@@ -101,7 +105,7 @@ impl Client {
             }
             match (&event.kind, record) {
                 (TraceKind::ValueRead { key, value, version, .. }, _) => {
-                    self.record_read(key, *value, *version);
+                    self.record_read(object, key, KeyRead { value: *value, version: *version });
                 }
                 (TraceKind::LossNoticed { n_losses, .. }, _) => {
                     self.losses.insert(object.clone(), (*n_losses, received.at_ms));

@@ -11,6 +11,7 @@ use super::{Line, Script, Step, parse_command};
 pub fn amend(text: &str, before: &Script, after: &Script) -> String {
     let mut source = Source::new(text);
     source.declare(before, after);
+    source.assign_jobs(before, after);
     source.header.update(before, &before.setup, &after.setup, "");
     let is_kept = |(old, new): &(&Step, &Step)| old.id == new.id;
     let n_kept = before.steps.iter().zip(&after.steps).take_while(is_kept).count();
@@ -90,6 +91,22 @@ impl Source {
         {
             let kind = object.object_kind().map_or("", |kind| kind.as_str());
             self.header.append(&format!("{kind} {}", object.name()), "");
+        }
+    }
+
+    /// Adds `for` to the heading of each job that has gained its list of clients.
+    fn assign_jobs(&mut self, before: &Script, after: &Script) {
+        for (position, (old, new)) in before.jobs.iter().zip(&after.jobs).enumerate() {
+            let is_heading = |index: &usize| match &words(&self.header.0[*index])[..] {
+                [keyword, name] => keyword.eq_ignore_ascii_case("job") && name == old.name.as_str(),
+                _ => false,
+            };
+            // Each variant can have a job with this name.
+            let nth = before.jobs[..position].iter().filter(|it| it.name == old.name).count();
+            let heading = (0..self.header.0.len()).filter(is_heading).nth(nth);
+            if let Some(index) = heading.filter(|_| old.clients != new.clients) {
+                self.header.replace(index, new.to_string().lines().next().unwrap_or_default());
+            }
         }
     }
 

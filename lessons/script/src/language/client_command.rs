@@ -250,6 +250,21 @@ impl ClientCommand {
         value.into_iter().chain(token).collect()
     }
 
+    /// The object and the key that the command changes, with its value or the amount to add. For a
+    /// provider, the key is the effect's name, and there is no value.
+    pub(crate) fn update(&self) -> Option<(&Name, &Label, Option<&Value>)> {
+        use ProviderOperation::{Call, Create};
+        match self {
+            Self::Write { resource: object, key, value, .. }
+            | Self::Apply { object, key, value, .. } => Some((object, key, Some(value))),
+            Self::Provider { provider, action, operation: Call | Create, .. } => {
+                Some((provider, action, None))
+            }
+            Self::Through { action, .. } => action.update(),
+            _ => None,
+        }
+    }
+
     /// The request's idempotency key, if it has one.
     pub(crate) fn idempotency_key_mut(&mut self) -> Option<&mut Label> {
         match self {

@@ -2,13 +2,12 @@
 
 use core::fmt::{self, Display, Formatter};
 
-use protocol::ids::{Label, Name, NodeId, ObjectKind};
+use protocol::ids::{Label, Name, NodeId};
 use protocol::invariant::Comparison;
 use protocol::object::Request;
-use protocol::rules::{RuleValue, RulesUpdate};
 use strum::{Display, EnumString, VariantArray};
 
-use super::{ClientCommand, Command, Line, ObjectCommand, Script, Value, VariantFilter};
+use super::{ClientCommand, Script, Value, VariantFilter};
 
 /// The most lines in one job.
 pub const JOB_LINES_MAX: usize = 20;
@@ -110,6 +109,9 @@ pub enum JobCommand {
     Continue(Option<usize>),
     /// `crash A`: the process loses its memory, and skips its `finally` lines.
     Crash,
+    /// `crash A after next`: the next line takes effect, and the process crashes before it goes on.
+    /// After the last line, the job therefore runs again.
+    CrashAfterNext,
 }
 
 /// A kind of fault that the search injects: `faults pause crash`.
@@ -118,14 +120,18 @@ pub enum JobCommand {
 pub enum JobFault {
     /// A client pauses between two lines.
     Pause,
-    /// A request or its response is lost.
+    /// A request times out. It or its response is lost, or it arrives at any later moment.
     LostMessage,
-    /// A client crashes between two lines.
+    /// A client crashes, at any point from before its first request to after its last.
     Crash,
     /// So much time passes that a provider forgets an idempotency key.
     KeyExpiry,
     /// A lock service loses its storage.
     LostLock,
+    /// The network duplicates a request, and the duplicate arrives at any later moment.
+    Duplicate,
+    /// An object is down for a while, so every request to it fails.
+    Outage,
 }
 
 impl JobFault {
@@ -184,6 +190,17 @@ impl Job {
         self.lines.iter().filter_map(JobLine::request)
     }
 
+    /// The index of the line that has this very condition.
+    pub(crate) fn line_with(&self, condition: &JobCondition) -> Option<usize> {
+        let is_own = |own: &JobCondition| std::ptr::eq(own, condition);
+        self.lines.iter().position(|line| line.condition.as_ref().is_some_and(is_own))
+    }
+
+    /// Whether a line can start the job over without a failure, as a loop or a poll does.
+    pub fn has_retry_line(&self) -> bool {
+        self.lines.iter().any(|line| line.action == JobAction::Retry)
+    }
+
     /// The leases that a watchdog renews, each with its TTL in ms.
     pub fn watched_leases(&self) -> impl Iterator<Item = (&Name, u64)> {
         self.requests().filter(|it| it.has_watchdog).filter_map(JobRequest::acquires)
@@ -212,40 +229,9 @@ impl Script {
         own.or_else(|| self.jobs_of(variant).find(|job| job.clients.is_empty()))
     }
 
-    /// The setup, with the rules that a job's stores have unless the script sets others. A resource
-    /// checks fencing tokens only if a job claims it, and only once it has its opening values. A shard
-    /// has no map.
-    pub(crate) fn setup_with_job_rules(&self, variant: &str) -> Vec<Line> {
-        let rules = |node: &NodeId, set: &[(&str, RuleValue)]| {
-            let set = set.iter().map(|(rule, value)| ((*rule).to_owned(), value.clone())).collect();
-            let command = ObjectCommand::Rules(RulesUpdate { preset: None, set });
-            Line::of(Command::Object(node.clone(), command))
-        };
-        let fence = |guard: &str, is_on| {
-            [
-                ("guard", RuleValue::Choice(guard.to_owned())),
-                ("fence_reads", RuleValue::Switch(is_on)),
-            ]
-        };
-        let (mut before, mut after) = (Vec::new(), Vec::new());
-        let has_job = self.has_jobs(variant);
-        for node in self.declarations.objects.iter().filter(|_| has_job) {
-            let mut commands = self.job_requests(variant).map(|it| &it.command);
-            let is_claimed = commands
-                .any(|it| matches!(it, ClientCommand::Claim { object, .. } if object == node));
-            let has_own_rules = self.initial_objects(variant).any(|own| own == node);
-            match node.object_kind() {
-                Some(ObjectKind::Resource) if !(is_claimed && has_own_rules) => {
-                    before.push(rules(node, &fence("none", false)));
-                    after.extend(is_claimed.then(|| rules(node, &fence("claimed", true))));
-                }
-                Some(ObjectKind::Shard) => {
-                    before.push(rules(node, &[("check_map_epoch", RuleValue::Switch(false))]));
-                }
-                _ => {}
-            }
-        }
-        [before, self.setup.clone(), after].concat()
+    /// The kinds of fault that the search injects.
+    pub fn searched_faults(&self) -> &[JobFault] {
+        if self.faults.is_empty() { &JobFault::USUAL } else { &self.faults }
     }
 }
 

@@ -9,6 +9,7 @@ mod jobs;
 mod lookup;
 mod name_errors;
 mod names;
+mod network;
 mod object_commands;
 pub(super) mod value_names;
 
@@ -20,7 +21,7 @@ use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
     ClientCommand, Colocation, Command, Declarations, Expectation, FieldExpected, JobCommand, Line,
-    MessageFault, Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
+    Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
     parse_duration,
 };
 use client_commands::{parse_client_command, parse_watchdog};
@@ -30,7 +31,7 @@ use name_errors::{
 };
 pub(super) use names::declared_object;
 use names::{client, declared, declared_client, is_client, object};
-use object_commands::{accepting_kinds, parse_object_command, parse_offset};
+use object_commands::{accepting_kinds, parse_nth, parse_object_command, parse_offset};
 use value_names::{expected_in_reply, expected_of_key, parse_values, value_of_key};
 
 type Parsed<T> = Result<T, ScriptError>;
@@ -377,13 +378,26 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         // `wake` is an alias for `resume`.
         "resume" | "wake" => Command::Resume(client(declarations, tokens)?),
         "drop" | "delay" | "duplicate" if matches!(tokens.peek(), Some("request" | "reply")) => {
-            parse_message_fault(declarations, &first, tokens)?
+            network::parse_fault(declarations, &first, tokens)?
+        }
+        "hold" if tokens.peek_second() == Some("from") => {
+            network::parse_fault(declarations, &first, tokens)?
+        }
+        "deliver" if tokens.take_all(&["request", "from"]) => {
+            Command::DeliverRequest(client(declarations, tokens)?, parse_nth(tokens)?)
         }
         "drop" | "duplicate" if tokens.take("waiting") => {
             parse_object(declarations, &format!("{first} waiting"), tokens)?
         }
         "crash" if is_client(declarations, tokens) && tokens.peek_second().is_none() => {
             Command::Job(client(declarations, tokens)?, JobCommand::Crash)
+        }
+        "crash" if is_client(declarations, tokens) && tokens.peek_second() == Some("after") => {
+            let client = client(declarations, tokens)?;
+            if !tokens.take_all(&["after", "next"]) {
+                return Err(tokens.error(format!("write: crash {client} after next")));
+            }
+            Command::Job(client, JobCommand::CrashAfterNext)
         }
         "clock" if is_client(declarations, tokens) => {
             Command::SetClock(client(declarations, tokens)?, parse_offset(tokens)?)
@@ -469,29 +483,6 @@ fn parse_wait_until(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Par
         return Err(tokens.error("write: wait until orders expires"));
     }
     Ok(Command::WaitExpiry(lease))
-}
-
-fn parse_message_fault(
-    declarations: &Declarations,
-    verb: &str,
-    tokens: &mut Tokens<'_>,
-) -> Parsed<Command> {
-    let problem = "write: drop request from A, drop reply to A, delay request from A 800ms, \
-         delay reply to A 800ms, duplicate request from A";
-    let is_request = tokens.take_all(&["request", "from"]);
-    if !is_request && !tokens.take_all(&["reply", "to"]) {
-        return Err(tokens.error(problem));
-    }
-    let client = client(declarations, tokens)?;
-    let fault = match (verb, is_request) {
-        ("drop", true) => MessageFault::DropRequest,
-        ("drop", false) => MessageFault::DropReply,
-        ("delay", true) => MessageFault::DelayRequest(duration(tokens, "a duration: 800ms")?),
-        ("delay", false) => MessageFault::DelayReply(duration(tokens, "a duration: 800ms")?),
-        ("duplicate", true) => MessageFault::DuplicateRequest,
-        _ => return Err(tokens.error(problem)),
-    };
-    Ok(Command::Message(client, fault))
 }
 
 fn parse_expectation(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Expectation> {

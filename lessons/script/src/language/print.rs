@@ -132,6 +132,7 @@ impl Display for Command {
                     write!(f, "{client} continue to {}", index + 1)
                 }
                 JobCommand::Crash => write!(f, "crash {client}"),
+                JobCommand::CrashAfterNext => write!(f, "crash {client} after next"),
             },
             Self::Finish(client) => write!(f, "finish {client}"),
             Self::Pause(client) => write!(f, "pause {client}"),
@@ -149,7 +150,13 @@ impl Display for Command {
                     write!(f, "delay reply to {client} {}", duration_text(*ms))
                 }
                 MessageFault::DuplicateRequest => write!(f, "duplicate request from {client}"),
+                MessageFault::HoldRequest => write!(f, "hold request from {client}"),
+                MessageFault::HoldDuplicate => write!(f, "hold duplicate from {client}"),
             },
+            Self::DeliverRequest(client, nth) => {
+                write!(f, "deliver request from {client}")?;
+                fmt_optional(f, "nth", (*nth > 1).then_some(nth))
+            }
             Self::Object(object, action) => fmt_object_command(f, object.name(), action),
             Self::Wait(ms) => write!(f, "wait {}", duration_text(*ms)),
             Self::WaitExpiry(lease) => write!(f, "wait until {lease} expires"),

@@ -86,6 +86,11 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "Loses its next request. You can also duplicate it, or delay it by a duration.",
             ),
             ("drop reply to A", "Runs its next request, but loses its response."),
+            (
+                "hold request from A",
+                "Holds its next request in the network, so the client times out.",
+            ),
+            ("deliver request from A", "Delivers its oldest held request, however late."),
         ],
     ),
     (
@@ -193,6 +198,7 @@ mod tests {
                 | Command::Resume(_)
                 | Command::SetClock(..)
                 | Command::Message(..)
+                | Command::DeliverRequest(..)
                 | Command::Object(..)
                 | Command::Wait(_)
                 | Command::WaitExpiry(_)

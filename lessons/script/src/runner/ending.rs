@@ -5,18 +5,26 @@ use protocol::trace::TraceKind;
 
 use super::Runner;
 use super::checks::LOG_TIMEOUT_MS;
+use crate::Job;
 use crate::driver::Driver;
 
 impl<D: Driver + 'static> Runner<D> {
-    /// Whether the script has a rule for the end, no step left, and no job in progress.
+    /// Whether the script has a rule for the end, no step left, and no job with work to do.
     pub(super) fn is_due_to_end(&self) -> bool {
-        self.next_step().is_none()
-            && !self.has_open_job()
-            && self.script.rules.iter().any(|rule| rule.is_at_end)
+        self.may_end() && !self.has_open_job()
+    }
+
+    fn may_end(&self) -> bool {
+        self.next_step().is_none() && self.script.rules.iter().any(|rule| rule.is_at_end)
     }
 
     /// Logs the end of the run, if it is due.
     pub(super) async fn log_end(&mut self) -> Result<(), String> {
+        // Only the log shows whether a client that polls is idle.
+        if self.may_end() && self.script.jobs_of(&self.variant).any(Job::has_retry_line) {
+            self.flush(None).await?;
+            self.read_log().await?;
+        }
         if !self.is_due_to_end() {
             return Ok(());
         }

@@ -14,7 +14,7 @@ use crate::MessageFault;
 use crate::client::{Outcome, Outgoing};
 use crate::driver::{Answer, Driver, DriverError};
 
-/// `None` if the request was dropped.
+/// `None` if the request was dropped or held.
 type Response = Result<Option<Answer>, DriverError>;
 type ResponseFuture = Pin<Box<dyn Future<Output = Response>>>;
 
@@ -80,7 +80,7 @@ impl InFlightRequest {
 /// Sends the request with its injected fault, if any.
 async fn round_trip<D: Driver>(driver: Rc<D>, sent: Outgoing, is_real_time: bool) -> Response {
     match sent.fault {
-        Some(MessageFault::DropRequest) => return Ok(None),
+        Some(MessageFault::DropRequest | MessageFault::HoldRequest) => return Ok(None),
         Some(MessageFault::DelayRequest(delay_ms)) if is_real_time => driver.sleep(delay_ms).await,
         _ => {}
     }

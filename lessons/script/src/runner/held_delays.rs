@@ -46,7 +46,7 @@ impl ObjectFaults {
     /// The delay of a request that is sent at `now_ms`.
     pub(super) fn delay(&mut self, now_ms: u64, sent: &Outgoing) -> HeldDelay {
         let [mut request_ms, mut response_ms, store_ms] = match sent.fault {
-            Some(MessageFault::DropRequest) => [0; 3],
+            Some(MessageFault::DropRequest | MessageFault::HoldRequest) => [0; 3],
             _ => self.consume(
                 &sent.to,
                 sent.request.operation().as_str(),

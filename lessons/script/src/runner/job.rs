@@ -46,6 +46,9 @@ impl<D: Driver + 'static> Runner<D> {
                 }
             };
             let outcome = outcome.map_err(|problem| format!("{place}: {problem}"))?;
+            if command == JobCommand::CrashAfterNext {
+                return Box::pin(self.run_job(client, JobCommand::Crash)).await;
+            }
             let has_moved = self.end_line(client, outcome.as_ref());
             // After a lost response, a resend is a new line. After two, the object may be down.
             let is_waiting = !has_moved && (is_lock || last == outcome);
@@ -70,19 +73,11 @@ impl<D: Driver + 'static> Runner<D> {
         let times_ms = (self.driver.now_ms(), self.job_ms());
         let interpreter = self.script.interpreter(&self.variant, client.as_str());
         let own = interpreter.zip(self.clients.get_mut(client));
-        own.is_some_and(|(interpreter, own)| own.end_line(interpreter, outcome, times_ms))
+        own.and_then(|(interpreter, own)| own.end_line(interpreter, outcome, times_ms)).is_some()
     }
 
     /// The time by which a job sleeps and reads `now`.
     fn job_ms(&self) -> u64 {
         self.held.as_ref().map_or(0, |held| held.now_ms - held.start_ms)
-    }
-
-    /// Whether a client has begun its job, and has yet to end it.
-    pub(super) fn has_open_job(&self) -> bool {
-        self.clients.values().any(|client| {
-            let interpreter = self.script.interpreter(&self.variant, client.name().as_str());
-            interpreter.is_some_and(|it| it.is_working(client.job()) || client.job().n_retries > 0)
-        })
     }
 }

@@ -1,17 +1,63 @@
-//! Keeps a recorded script valid when it gains a second lease.
+//! Keeps a recorded script's meaning when it gains a client or a lease.
 
-use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::ids::{Label, Name, NodeId, ObjectKind};
 
 use crate::{ClientCommand, Command, GrantRef, Script};
 
-/// Returns `script`, ready for the declaration of `added`. If that is its second lease, the commands
-/// that relied on there being only one now name the first.
-pub(super) fn with_named_leases(script: &Script, added: &NodeId) -> Result<Script, String> {
-    let is_lease = matches!(added.object_kind(), Some(ObjectKind::Lease | ObjectKind::Apiserver));
+/// Returns `script`, ready for one more client. That client only sends the requests that the user
+/// chooses, so a job without `for` now names the clients that have it.
+pub(super) fn before_client(script: &Script) -> Result<Script, String> {
+    let mut assigned = script.clone();
+    let unnamed = script.variants.is_empty().then_some("");
+    let variants = Vec::from_iter(script.variants.iter().map(|it| it.id.as_str()).chain(unnamed));
+    for job in assigned.jobs.iter_mut().filter(|job| job.clients.is_empty()) {
+        let clients_in = |variant: &&str| {
+            let has_job = |client: &&Label| script.job_of(variant, client) == Some(job);
+            Vec::from_iter(script.declarations.clients.iter().filter(has_job).cloned())
+        };
+        let own = variants.iter().filter(|variant| job.only.includes(variant));
+        let mut lists = Vec::from_iter(own.map(clients_in));
+        lists.dedup();
+        let Ok([clients]) = <[_; 1]>::try_from(lists) else {
+            return Err(format!(
+                "job {} would go to the new client too: name its clients with for",
+                job.name
+            ));
+        };
+        job.clients = clients;
+    }
+    Ok(assigned)
+}
+
+/// Returns `script`, ready for the declaration of `added`.
+pub(super) fn before_object(
+    script: &Script,
+    variant: &str,
+    added: &NodeId,
+) -> Result<Script, String> {
+    match added.object_kind() {
+        Some(ObjectKind::Lease | ObjectKind::Apiserver) => match script.declarations.only_lease() {
+            Some(lease) => with_named_lease(script, lease),
+            None => with_stated_rules(script, variant),
+        },
+        _ => Ok(script.clone()),
+    }
+}
+
+/// States the rules that resources had only because the script had no lease.
+fn with_stated_rules(script: &Script, variant: &str) -> Result<Script, String> {
+    let (mut stated, rules) = (script.clone(), script.rules_without_lease(variant));
+    let has_request = script.setup.iter().any(|it| matches!(it.command, Command::Client { .. }));
+    if has_request && !rules.is_empty() {
+        return Err("a first lease would fence the setup's writes: add it in the editor".to_owned());
+    }
+    stated.setup.extend(rules);
+    Ok(stated)
+}
+
+/// Names the first lease in the commands that relied on there being only one.
+fn with_named_lease(script: &Script, lease: &Name) -> Result<Script, String> {
     let mut named = script.clone();
-    let Some(lease) = script.declarations.only_lease().filter(|_| is_lease) else {
-        return Ok(named);
-    };
     if !script.jobs.is_empty() {
         return Err(
             "a job must say which lease it uses: add the second one in the editor".to_owned()

@@ -15,7 +15,7 @@ use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::Runner;
 use super::expiry::EXPIRY_MARGIN_MS;
-use super::named_leases::with_named_leases;
+use super::new_nodes::{before_client, before_object};
 use super::report::{CommandReport, RunError};
 use super::step_id::{MANUAL_PREFIX, step_marker};
 use super::step_title::step_title;
@@ -62,6 +62,7 @@ impl<D: Driver + 'static> Runner<D> {
         }
         match &node {
             NodeId::Client(name) => {
+                self.script = before_client(&self.script)?;
                 self.script.declarations.clients.push(name.clone());
                 // An experiment may have used this client before a reload.
                 let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log)
@@ -70,7 +71,7 @@ impl<D: Driver + 'static> Runner<D> {
                 self.advance_clients(self.time_ms());
             }
             NodeId::Object(..) => {
-                let mut script = with_named_leases(&self.script, &node)?;
+                let mut script = before_object(&self.script, &self.variant, &node)?;
                 let preset = script.preset(&self.variant);
                 let rules = RulesUpdate { preset: Some(rules.preset.unwrap_or(preset)), ..rules };
                 if rules != RulesUpdate::from(preset) {
@@ -257,6 +258,7 @@ fn ends_step(line: &Line) -> bool {
         Command::Client { .. }
             | Command::Job(..)
             | Command::Finish(_)
+            | Command::DeliverRequest(..)
             | Command::Object(_, ObjectCommand::Waiting { action: OutboxAction::Deliver, .. })
     )
 }

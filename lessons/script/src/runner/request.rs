@@ -20,7 +20,7 @@ use protocol::transaction::account::ResolveHold;
 use protocol::transaction::coordinator::{ResolveLeg, Run};
 
 use super::ttl_scaling::TtlScaler;
-use crate::client::Client;
+use crate::client::{Client, KeyRead};
 use crate::{ClientCommand, Declarations, GrantRef, ProviderOperation, Term, Value};
 
 /// The lease that a write names if its client has none.
@@ -147,14 +147,8 @@ impl<'a> RequestContext<'a> {
                 let value = self.value(value)?;
                 let (key, write_id) = (key.clone(), id.clone());
                 let seq = seq.map(count).transpose()?;
-                let if_version = if *is_conditional {
-                    let version = self.client.version(&key);
-                    Some(count(
-                        version.ok_or_else(|| format!("the client must read {key} first"))?,
-                    )?)
-                } else {
-                    None
-                };
+                let read = is_conditional.then(|| self.read_of(resource, &key)).transpose()?;
+                let if_version = read.map(|read| count(read.version)).transpose()?;
                 let write =
                     Write { lease, token, key, value, write_id, operation: None, seq, if_version };
                 (resource_node(resource), Request::Write(write))
@@ -162,7 +156,10 @@ impl<'a> RequestContext<'a> {
             ClientCommand::Apply { object: resource, key, value, id, seq, .. }
                 if self.is_resource(resource) =>
             {
-                let read = (false, Term::Read(name, key.clone()));
+                let read = self.read_of(resource, key)?.value;
+                let read =
+                    read.ok_or_else(|| unset(&Term::Read(name.clone(), key.clone()), &name))?;
+                let read = (false, Term::Number(read));
                 let terms = [read].into_iter().chain(value.terms.iter().cloned()).collect();
                 let mut write = self.request(&ClientCommand::Write {
                     resource: resource.clone(),
@@ -261,23 +258,24 @@ impl<'a> RequestContext<'a> {
             Term::Seconds(_) | Term::Variable(_) => None,
             Term::Token(client) => self.clients.get(client)?.term_value(term),
             Term::Read(client, key) => {
-                let client = self.clients.get(client)?;
                 // A key with names that was read without a value counts as its first name.
                 let is_named = self.declarations.names_of(key.as_str()).is_some();
-                client.term_value(term).or(client.version(key).filter(|_| is_named).map(|_| 0))
+                self.clients.get(client)?.latest_read(key)?.value.or(is_named.then_some(0))
             }
         };
         let has_read =
-            |client, key| self.clients.get(client).and_then(|it| it.version(key)).is_some();
+            |client, key| self.clients.get(client).and_then(|it| it.latest_read(key)).is_some();
         value.evaluate(lookup).map_err(|term| match term {
-            Term::Read(client, key) if has_read(client, key) => format!(
-                "{term} has no value, because {client} read the key while nothing was stored in it: \
-                 write it first, and check that the write is not rejected"
-            ),
+            Term::Read(client, key) if has_read(client, key) => unset(term, client),
             _ => format!(
                 "{term} is not known yet: the client must first acquire the lease or read the key"
             ),
         })
+    }
+
+    fn read_of(&self, resource: &Name, key: &Label) -> Result<KeyRead, String> {
+        let problem = || format!("the client must read {key} from {resource} first");
+        self.client.read_of(resource, key).ok_or_else(problem)
     }
 
     fn value(&self, value: &Value) -> Result<protocol::ids::Value, String> {
@@ -331,6 +329,13 @@ impl<'a> RequestContext<'a> {
             .and_then(|number| number.try_into().ok())
             .ok_or_else(|| format!("{value} is not a token: use a whole number, 0 or greater"))
     }
+}
+
+fn unset(term: &Term, client: &Label) -> String {
+    format!(
+        "{term} has no value, because {client} read the key while nothing was stored in it: write it \
+         first, and check that the write is not rejected"
+    )
 }
 
 /// `number` is the amount, or the ID of the draft to confirm.

@@ -21,6 +21,10 @@ pub(super) fn step_title(command: &Command) -> String {
         Command::Job(client, JobCommand::Next) => format!("{client} runs its next line"),
         Command::Job(client, JobCommand::Continue(_)) => format!("{client} continues its job"),
         Command::Job(client, JobCommand::Crash) => format!("{client} crashes"),
+        Command::Job(client, JobCommand::CrashAfterNext) => {
+            format!("{client} runs its next line, and crashes")
+        }
+        Command::DeliverRequest(client, _) => format!("{client}'s held request arrives"),
         Command::Finish(client) => format!("{client} waits for its response"),
         Command::Pause(client) => format!("{client} pauses"),
         Command::Resume(client) => format!("{client} resumes"),
@@ -32,6 +36,8 @@ pub(super) fn step_title(command: &Command) -> String {
                 MessageFault::DelayRequest(_) => ("request", "delayed"),
                 MessageFault::DelayReply(_) => ("response", "delayed"),
                 MessageFault::DuplicateRequest => ("request", "duplicated"),
+                MessageFault::HoldRequest => ("request", "held, and time out"),
+                MessageFault::HoldDuplicate => ("request", "duplicated, and its copy held"),
             };
             format!("{client}'s next {message} will be {effect}")
         }

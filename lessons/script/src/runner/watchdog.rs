@@ -1,9 +1,10 @@
 //! A timer in a client's process, which renews its lease unless `now - last < TTL / 3`.
 
 use protocol::ids::{Label, Name};
-use protocol::trace::{Code, TraceKind};
+use protocol::trace::TraceKind;
 
 use super::Runner;
+use crate::client::renewal_period_ms;
 use crate::driver::Driver;
 use crate::{ClientCommand, Command, Job, Script};
 
@@ -15,22 +16,19 @@ pub(super) struct Watchdog {
     client: Label,
     lease: Name,
     is_monotonic: bool,
-    /// When it may try again, by [`Runner::time_ms`]. A failed renewal also counts as the last one.
-    retry_at_ms: u64,
-    /// Whether a job has started it, in which case it runs only until that job's release.
-    is_in_job: bool,
+    /// The TTL of the job's line that has started it, if one has.
+    job_ttl_ms: Option<u64>,
 }
 
 impl Watchdog {
     pub(super) fn of_jobs(script: &Script, variant: &str) -> Vec<Self> {
         let of_client = |client: &Label| {
             let leases = script.job_of(variant, client).into_iter().flat_map(Job::watched_leases);
-            Vec::from_iter(leases.map(|(lease, _)| Self {
+            Vec::from_iter(leases.map(|(lease, ttl_ms)| Self {
                 client: client.clone(),
                 lease: lease.clone(),
                 is_monotonic: true,
-                retry_at_ms: 0,
-                is_in_job: true,
+                job_ttl_ms: Some(ttl_ms),
             }))
         };
         script.declarations.clients.iter().flat_map(of_client).collect()
@@ -44,25 +42,13 @@ struct Renewal {
     ttl_ms: u64,
 }
 
-impl Renewal {
-    fn period_ms(&self) -> u64 {
-        self.ttl_ms.div_ceil(3)
-    }
-}
-
 impl<D: Driver + 'static> Runner<D> {
     /// Returns whether `command` starts a watchdog. It replaces the client's earlier one for that lease.
     pub(super) fn start_watchdog(&mut self, command: &Command) -> bool {
         let Some((client, lease, is_monotonic)) = command.as_watchdog() else { return false };
         self.watchdogs.retain(|other| (&other.client, &other.lease) != (client, lease));
         let (client, lease) = (client.clone(), lease.clone());
-        self.watchdogs.push(Watchdog {
-            client,
-            lease,
-            is_monotonic,
-            retry_at_ms: 0,
-            is_in_job: false,
-        });
+        self.watchdogs.push(Watchdog { client, lease, is_monotonic, job_ttl_ms: None });
         true
     }
 
@@ -89,7 +75,7 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) async fn renew_until(&mut self, until_ms: u64) -> Result<(), String> {
         while let Some(renewal) = self.next_renewal().await?.filter(|it| it.at_ms <= until_ms) {
             let Watchdog { client, lease, .. } = self.watchdogs[renewal.watchdog].clone();
-            if (until_ms - renewal.at_ms) / renewal.period_ms() >= RENEWALS_MAX {
+            if (until_ms - renewal.at_ms) / renewal_period_ms(renewal.ttl_ms) >= RENEWALS_MAX {
                 return Err(format!(
                     "{client}'s watchdog would renew more than {RENEWALS_MAX} times: use a shorter wait or a longer TTL"
                 ));
@@ -97,10 +83,7 @@ impl<D: Driver + 'static> Runner<D> {
             self.pass_time(renewal.at_ms).await?;
             let ttl_ms = renewal.ttl_ms.try_into().map_err(|error| format!("{error}"))?;
             let renew = ClientCommand::Renew { lease, ttl_ms, token: None };
-            let outcome = self.run_client_command(&client, &renew, false).await?;
-            if outcome.is_none_or(|outcome| outcome.code() != Code::Granted) {
-                self.watchdogs[renewal.watchdog].retry_at_ms = renewal.at_ms + renewal.period_ms();
-            }
+            self.run_client_command(&client, &renew, false).await?;
         }
         Ok(())
     }
@@ -124,12 +107,12 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// `None` unless the client is running, and believes that it holds the lease.
     fn renewal_of(&self, watchdog: usize) -> Option<Renewal> {
-        let Watchdog { client, lease, is_monotonic, retry_at_ms, is_in_job } =
-            &self.watchdogs[watchdog];
-        let client = self.clients.get(client).filter(|it| {
-            it.paused_since_ms().is_none() && (!is_in_job || it.job().locks.contains(lease))
-        })?;
-        let left_ms = client.left_ms(self.driver.now_ms(), lease, *is_monotonic)?;
+        let Watchdog { client, lease, is_monotonic, job_ttl_ms } = &self.watchdogs[watchdog];
+        let client = self.clients.get(client).filter(|it| it.paused_since_ms().is_none())?;
+        if let Some(ttl_ms) = *job_ttl_ms {
+            let at_ms = client.job_renewal_ms((lease, ttl_ms))?;
+            return Some(Renewal { watchdog, at_ms, ttl_ms });
+        }
         let mut events = self.log.iter().rev().filter(|it| it.node.name() == lease.as_str());
         let ttl_ms = events.find_map(|event| match &event.kind {
             TraceKind::LeaseGranted { holder, expires_at_ms, clock_ms, .. }
@@ -140,8 +123,8 @@ impl<D: Driver + 'static> Runner<D> {
             }
             _ => None,
         })?;
-        // A third of the TTL has passed when two thirds are left.
-        let at_ms = self.time_ms() + left_ms.saturating_sub(2 * ttl_ms / 3);
-        Some(Renewal { watchdog, at_ms: at_ms.max(*retry_at_ms), ttl_ms })
+        let due_in_ms =
+            client.renews_in_ms(self.driver.now_ms(), (lease, ttl_ms), *is_monotonic)?;
+        Some(Renewal { watchdog, at_ms: self.time_ms() + due_in_ms, ttl_ms })
     }
 }

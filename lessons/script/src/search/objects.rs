@@ -3,12 +3,15 @@
 use indexmap::{IndexMap, IndexSet};
 use protocol::control::{Control, Crash, HoldTime, can_hold};
 use protocol::host::Envelope;
-use protocol::ids::NodeId;
+use protocol::ids::{Name, NodeId};
 use protocol::object::{Reply, Request};
 use protocol::sim::{Answer, World};
 use protocol::trace::field::{FieldValue, record_field};
-use protocol::trace::{CrashPoint, ObjectRecord, Storage};
+use protocol::trace::{Code, CrashPoint, ObjectRecord, Storage};
 use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use crate::client::Client;
+use crate::job::stored_values;
 
 /// The position of a state, a request or a response among those stored.
 pub(super) type Id = u32;
@@ -72,9 +75,11 @@ impl Object {
         }
     }
 
-    pub(super) fn is_held_by(&self, client: &str) -> bool {
+    /// Whether this lease's current grant is the one that `client` knows as `name`.
+    pub(super) fn is_held_by(&self, client: &Client, name: &Name) -> bool {
         let Some(ObjectRecord::Lease(lease)) = &self.record else { return false };
-        lease.holder.as_ref().is_some_and(|holder| holder.name.as_str() == client)
+        lease.holder.as_ref().is_some_and(|holder| holder.name == *client.name())
+            && client.token(name).is_some_and(|token| token.get() == lease.token)
     }
 }
 
@@ -124,6 +129,27 @@ impl<'a> Objects<'a> {
     /// The object's next state, and its response.
     pub(super) fn handle(&mut self, state: Id, request: Id) -> Result<(Id, Option<Id>), String> {
         self.transition(state, Input::Request(request))
+    }
+
+    /// Whether a request can have no effect, now or in any later state of its object. That relies on
+    /// what never goes back outside a lock service: versions, high-water marks, a store's idempotency
+    /// keys and confirmed drafts.
+    pub(super) fn is_spent(&mut self, state: Id, request: Id) -> Result<bool, String> {
+        let (after, Some(reply)) = self.handle(state, request)? else { return Ok(false) };
+        let is_final = match (&self.request(request).1, self.reply(reply)) {
+            (Request::Read(_) | Request::CountEffects(_), reply) => reply.code().is_success(),
+            (Request::Write(_) | Request::Claim(_) | Request::Apply(_), reply) => {
+                matches!(reply.code(), Code::Changed | Code::Fenced | Code::Duplicate)
+            }
+            (Request::ConfirmDraft(_), reply) => reply.code() == Code::Duplicate,
+            _ => false,
+        };
+        Ok(is_final && after == state)
+    }
+
+    pub(super) fn have_same_values(&self, before: &[Id], after: &[Id]) -> bool {
+        let values = |state| self.get(state).record.as_ref().map(stored_values).unwrap_or_default();
+        before.iter().zip(after).all(|(old, new)| old == new || values(*old) == values(*new))
     }
 
     pub(super) fn advance(&mut self, state: Id, to_ms: u64) -> Result<Id, String> {

@@ -8,23 +8,27 @@ use protocol::sim::World;
 use protocol::trace::field::{FieldValue, record_field};
 
 use super::clients::Clients;
+use super::network::Network;
 use super::objects::Objects;
 use super::system::{START_MS, State, System};
 use super::{CLIENTS_MAX, OBJECTS_MAX};
+use crate::job::deadlines::DURATION_MAX_MS;
 use crate::runner::Runner;
 use crate::sim_driver::{SimDriver, block_on};
-use crate::{ClientCommand, Command, ObjectCommand, Script};
+use crate::{ClientCommand, Command, JobAction, JobLine, ObjectCommand, Script};
 
-/// The system, and its state after the setup.
-pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<(System<'a>, State), String> {
+/// The system, whose first state is the one after the setup.
+pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>, String> {
     let names = script.declarations.clients.iter();
     let interpreters =
         Vec::from_iter(names.filter_map(|it| script.interpreter(variant, it.as_str())));
-    check(script, interpreters.len())?;
+    check(script, variant, interpreters.len())?;
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
-    block_on(runner.ensure_set_up())
-        .map_err(|error| format!("line {}: {}", error.line, error.problem))?;
+    block_on(runner.ensure_set_up()).map_err(|error| match error.line {
+        0 => error.problem,
+        line => format!("line {line}: {}", error.problem),
+    })?;
     let world = driver.world();
     check_rules(script, variant, &world)?;
 
@@ -40,10 +44,19 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<(System<'a
             state.clients[position] = clients.add(position, client.clone());
         }
     }
-    Ok((System::new(script, variant, clients, objects, state), state))
+    let (network, reads_clock) = (Network::new(), script.reads_clock(variant));
+    Ok(System {
+        script,
+        clients,
+        objects,
+        network,
+        first: state,
+        reads_clock,
+        drops_spent_requests: true,
+    })
 }
 
-fn check(script: &Script, n_clients: usize) -> Result<(), String> {
+fn check(script: &Script, variant: &str, n_clients: usize) -> Result<(), String> {
     let n_objects = script.declarations.objects.len();
     let is_plain = |command: &Command| match command {
         Command::Client { action, start, .. } => {
@@ -54,6 +67,8 @@ fn check(script: &Script, n_clients: usize) -> Result<(), String> {
         Command::Object(_, action) => matches!(action, ObjectCommand::Rules(_)),
         _ => matches!(command, Command::Note(_)),
     };
+    let is_too_long =
+        |line: &&JobLine| matches!(line.action, JobAction::Sleep(ms) if ms > DURATION_MAX_MS);
     Err(if n_clients == 0 {
         "the script has no job: add one, starting with a line such as `job bill`".to_owned()
     } else if script.rules.is_empty() {
@@ -70,6 +85,8 @@ fn check(script: &Script, n_clients: usize) -> Result<(), String> {
              values: move this line into a step",
             line.number
         )
+    } else if let Some(line) = script.jobs_of(variant).flat_map(|it| &it.lines).find(is_too_long) {
+        format!("line {}: the search can skip at most 100 years: use a shorter sleep", line.number)
     } else {
         return Ok(());
     })

@@ -1,8 +1,9 @@
 //! Writes a run as a script's steps. A step is one client's turn, with the fault that ends it.
 
-use super::system::{State, System};
-use super::{Loss, Move};
-use crate::duration_text;
+use super::system::{self, State, System};
+use super::{Mishap, Move};
+use crate::client::renewal_period_ms;
+use crate::{Command, JobLine, duration_text};
 
 /// Begins the ID of each step.
 pub(super) const STEP_PREFIX: &str = "found-";
@@ -26,18 +27,41 @@ struct Story<'s, 'a> {
     wait_title: String,
     /// The clients that have yet to send a request again after its loss.
     resending: Vec<usize>,
+    /// The clients whose next line begins another attempt.
+    retrying: Vec<usize>,
+    late: Vec<LateRequest>,
+}
+
+/// A request that the network has held, and then delivered.
+#[derive(Clone, Copy)]
+struct LateRequest {
+    client: usize,
+    verb: &'static str,
+    is_duplicate: bool,
+    /// The positions of the moves that sent it and delivered it.
+    sent: usize,
+    arrived: usize,
+}
+
+impl LateRequest {
+    /// Whether one command does both, because nothing happens in between.
+    fn is_prompt_duplicate(self) -> bool {
+        self.is_duplicate && self.arrived == self.sent + 1
+    }
 }
 
 pub(super) fn steps(system: &mut System<'_>, moves: &[Move]) -> Result<String, String> {
-    let mut states = vec![system.first];
+    let mut run = vec![system::Step::from(system.first)];
     for next in moves {
-        let after = system.apply(&states[states.len() - 1], *next)?;
-        states.push(after.ok_or("a move of the failing run is not possible")?);
+        let step = system.apply(&run[run.len() - 1].state, *next)?;
+        run.push(step.ok_or("a move of the failing run is not possible")?);
     }
-    let (steps, waited_ms, wait_title, resending) = Default::default();
-    let mut story = Story { system, steps, waited_ms, wait_title, resending };
-    for (next, pair) in moves.iter().zip(states.windows(2)) {
-        story.tell(*next, &pair[0], &pair[1]);
+    let late = late_requests(system, moves, &run);
+    let (steps, waited_ms, wait_title, resending, retrying) = Default::default();
+    let mut story = Story { system, steps, waited_ms, wait_title, resending, retrying, late };
+    for (position, (next, [before, after])) in moves.iter().zip(run.array_windows()).enumerate() {
+        story.tell((position, *next), &before.state, &after.state);
+        story.retrying.extend(after.retrying);
     }
     story.end_wait();
     if story.steps.is_empty() {
@@ -50,9 +74,33 @@ pub(super) fn steps(system: &mut System<'_>, moves: &[Move]) -> Result<String, S
     Ok(Vec::from_iter(story.steps.iter().zip(1..).map(step)).join("\n"))
 }
 
+/// Matches each delivery with the oldest such request, because a state doesn't know who sent one.
+/// `run` has the first state, and then the result of each move.
+fn late_requests(system: &System<'_>, moves: &[Move], run: &[system::Step]) -> Vec<LateRequest> {
+    let mut late: Vec<LateRequest> = Vec::new();
+    for (arrived, next) in moves.iter().enumerate() {
+        let Move::Deliver(position) = next else { continue };
+        let request = system.network.held(run[arrived].state.held)[usize::from(*position)];
+        let unmatched = |sent: &usize| late.iter().all(|it| it.sent != *sent);
+        let found = (0..arrived).filter(unmatched).find_map(|sent| match moves[sent] {
+            Move::Run(client, Some(mishap @ (Mishap::Timeout | Mishap::Duplicate)))
+                if run[sent + 1].request == Some(request) =>
+            {
+                let (client, is_duplicate) = (client.into(), mishap == Mishap::Duplicate);
+                let (interpreter, job) = system.job(&run[sent].state, client);
+                let verb = interpreter.line(job)?.verb();
+                Some(LateRequest { client, verb, is_duplicate, sent, arrived })
+            }
+            _ => None,
+        });
+        late.extend(found);
+    }
+    late
+}
+
 impl Story<'_, '_> {
-    fn tell(&mut self, next: Move, before: &State, after: &State) {
-        if after.now_ms > before.now_ms {
+    fn tell(&mut self, (position, next): (usize, Move), before: &State, after: &State) {
+        if let Move::Wait | Move::ExpireKey | Move::Delay(_) = next {
             self.waited_ms += after.now_ms - before.now_ms;
             let is_busy = |client: &usize| {
                 !before.is_paused[*client]
@@ -64,24 +112,46 @@ impl Story<'_, '_> {
             };
             return;
         }
+        if let Move::LoseRenewal { watchdog, is_last } = next {
+            return self.lose_renewal(watchdog.into(), is_last, before, after);
+        }
         self.end_wait();
+        let object = |node: u8| self.system.objects.nodes[usize::from(node)].name();
         match next {
-            Move::Run(client, loss) => {
+            Move::Run(client, mishap) => {
                 let client = usize::from(client);
-                self.run(client, loss, before);
+                let text = self.begin_line(client, before);
+                mishap.into_iter().for_each(|it| self.disturb(client, (position, it), before));
+                self.push(format!("{} next # {text}", self.system.name(client)));
                 let line = |state| self.system.job(state, client).1.line;
                 self.resending.retain(|other| *other != client);
-                self.resending
-                    .extend((loss.is_some() && line(before) == line(after)).then_some(client));
+                self.resending.extend((line(before) == line(after)).then_some(client));
             }
+            Move::Deliver(_) => self.deliver(position),
             Move::Crash(client) => {
                 let name = self.system.name(client.into());
                 self.fault(client.into(), "crashes", format!("crash {name}"));
             }
+            Move::CrashAtEnd(client) => {
+                let (name, text) =
+                    (self.system.name(client.into()), self.begin_line(client.into(), before));
+                let command = format!("crash {name} after next # {text}");
+                self.fault(client.into(), "crashes after its last request", command);
+            }
             Move::LoseLock(node) => {
-                let name = self.system.objects.nodes[usize::from(node)].name();
+                let name = object(node);
                 self.begin(None, format!("{name} loses its storage"));
                 self.push(format!("crash {name} and lose storage and stay down"));
+                self.push(format!("restart {name}"));
+            }
+            Move::Down(node) => {
+                let name = object(node);
+                self.begin(None, format!("{name} goes down"));
+                self.push(format!("crash {name} and stay down"));
+            }
+            Move::Restart(node) => {
+                let name = object(node);
+                self.begin(None, format!("{name} is back up"));
                 self.push(format!("restart {name}"));
             }
             _ => {
@@ -97,11 +167,11 @@ impl Story<'_, '_> {
         }
     }
 
-    fn run(&mut self, client: usize, loss: Option<Loss>, before: &State) {
+    /// Opens the client's turn if need be, and returns the text of its next line.
+    fn begin_line(&mut self, client: usize, before: &State) -> String {
         let (name, (interpreter, job)) =
             (self.system.name(client), self.system.job(before, client));
-        let Some(line) = interpreter.line(job) else { return };
-        let is_retry = job.line == 0 && job.n_retries > 0;
+        let is_retry = self.retrying.extract_if(.., |other| *other == client).count() > 0;
         // After a lost message, the `finally` lines or a resend still belong to the same turn.
         let is_own = self.steps.last().is_some_and(|last| last.client == Some(client));
         if is_retry || !is_own || before.is_paused[client] {
@@ -117,36 +187,77 @@ impl Story<'_, '_> {
         if before.is_paused[client] {
             self.push(format!("resume {name}"));
         }
-        let verb = line.request().map_or("", |request| request.verb);
-        match loss {
-            Some(Loss::Request) => {
-                self.fault(
-                    client,
-                    &format!("loses its {verb} request"),
-                    format!("drop request from {name}"),
-                );
+        interpreter.line(job).map(|line| line.text.clone()).unwrap_or_default()
+    }
+
+    /// Sets the fault for the request of the move at `position`.
+    fn disturb(&mut self, client: usize, (position, mishap): (usize, Mishap), before: &State) {
+        let (interpreter, job) = self.system.job(before, client);
+        let verb = interpreter.line(job).map_or("", JobLine::verb);
+        let late = self.late.iter().find(|it| it.sent == position);
+        let (clause, command) = match (mishap, late) {
+            (Mishap::LostResponse, _) => ("gets no response to", "drop reply to"),
+            (Mishap::Timeout, None) => ("loses", "drop request from"),
+            (Mishap::Timeout, Some(_)) => ("times out on", "hold request from"),
+            (Mishap::Duplicate, _) => {
+                let is_prompt = late.is_some_and(|it| it.is_prompt_duplicate());
+                let command =
+                    if is_prompt { "duplicate request from" } else { "hold duplicate from" };
+                let name = self.system.name(client);
+                self.end_turn(&format!("the network duplicates its {verb} request"));
+                return self.push(format!("{command} {name}"));
             }
-            Some(Loss::Response) => {
-                self.fault(
-                    client,
-                    &format!("gets no response to its {verb} request"),
-                    format!("drop reply to {name}"),
-                );
-            }
-            None => {}
+        };
+        let command = format!("{command} {}", self.system.name(client));
+        self.fault(client, &format!("{clause} its {verb} request"), command);
+    }
+
+    fn deliver(&mut self, position: usize) {
+        let own = self.late.iter().find(|it| it.arrived == position && !it.is_prompt_duplicate());
+        let Some(&LateRequest { client, verb, is_duplicate, sent, .. }) = own else { return };
+        let is_older =
+            |it: &&LateRequest| it.client == client && it.sent < sent && it.arrived > position;
+        let (name, nth) = (self.system.name(client), self.late.iter().filter(is_older).count() + 1);
+        let subject = if is_duplicate { "The duplicate of " } else { "" };
+        self.begin(None, format!("{subject}{name}'s {verb} request arrives late"));
+        let command = Command::DeliverRequest(
+            self.system.clients.interpreters[client].client.clone(),
+            nth as u64,
+        );
+        self.push(command.to_string());
+    }
+
+    fn lose_renewal(&mut self, position: usize, is_last: bool, before: &State, after: &State) {
+        let watchdog = self.system.watchdogs(before)[position];
+        let (name, lease) = (self.system.name(watchdog.client), watchdog.lease);
+        let mut left_ms = after.now_ms - before.now_ms;
+        if is_last {
+            let period_ms = renewal_period_ms(watchdog.ttl_ms);
+            self.waited_ms += left_ms - period_ms;
+            (left_ms, self.wait_title) = (period_ms, format!("{name} is still working"));
         }
-        self.push(format!("{name} next # {}", line.text));
+        self.end_wait();
+        self.begin(None, format!("{name}'s watchdog loses a renewal"));
+        self.push(format!("drop {lease} renew from={name} times=1"));
+        self.push(format!("wait {}", duration_text(left_ms)));
     }
 
     /// Ends the client's turn with a fault, or gives the fault a step of its own.
     fn fault(&mut self, client: usize, clause: &str, command: String) {
-        let is_turn = self.is_turn_of(client);
-        match self.steps.last_mut().filter(|_| is_turn) {
-            Some(last) => last.title += &format!(", and {clause}"),
-            None => self.begin(Some(client), format!("{} {clause}", self.system.name(client))),
+        if self.is_turn_of(client) {
+            self.end_turn(clause);
+        } else {
+            let title = format!("{} {clause}", self.system.name(client));
+            self.steps.push(Step { client: Some(client), title, is_over: true, lines: Vec::new() });
         }
-        self.steps.last_mut().into_iter().for_each(|last| last.is_over = true);
         self.push(command);
+    }
+
+    fn end_turn(&mut self, clause: &str) {
+        if let Some(last) = self.steps.last_mut() {
+            last.title += &format!(", and {clause}");
+            last.is_over = true;
+        }
     }
 
     fn end_wait(&mut self) {
@@ -181,7 +292,9 @@ impl Story<'_, '_> {
 /// A duration in its largest unit, rounded down: `12 h`.
 fn span(ms: u64) -> String {
     let units = [("h", 3_600_000), ("min", 60_000), ("s", 1_000)];
-    let (unit, unit_ms) =
-        units.into_iter().find(|(_, unit_ms)| ms >= 2 * unit_ms).unwrap_or(("ms", 1));
+    let (unit, unit_ms) = units
+        .into_iter()
+        .find(|(_, unit_ms)| ms == *unit_ms || ms >= 2 * unit_ms)
+        .unwrap_or(("ms", 1));
     format!("{} {unit}", ms / unit_ms)
 }

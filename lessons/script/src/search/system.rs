@@ -1,87 +1,69 @@
-//! The states of a script's clients and objects together, and the moves between them.
-//!
-//! Time passes only while no client is about to send a request in the middle of its job. Such a client
-//! has to pause first, which is a fault.
+//! The states of a script's clients, objects and network together, and what each move does to them.
 
 use protocol::ids::ObjectKind;
-use protocol::invariant::{Field, StatedRule};
 use protocol::trace::JobState;
 
-use super::clients::{Clients, Input};
+use super::clients::{Clients, Input, LineRun, Transition};
+use super::network::Network;
 use super::objects::{Id, Objects};
-use super::{ATTEMPTS_MAX, CLIENTS_MAX, OBJECTS_MAX};
+use super::{CLIENTS_MAX, Mishap, Move, OBJECTS_MAX};
 use crate::job::Interpreter;
-use crate::runner::watchdog::RENEWALS_MAX;
-use crate::{ClientCommand, JobFault, Script};
+use crate::{JobAction, Script};
 
 /// The Unix time at which every run begins.
 pub(super) const START_MS: u64 = 1_000_000;
-
-/// One thing that happens. A client's number is its position among those that have a job, and an
-/// object's among those declared.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Move {
-    /// The client resumes if it is paused, and runs a line.
-    Run(u8, Option<Loss>),
-    /// Every client in the middle of its job pauses.
-    Pause,
-    /// Time passes until the next lock expires, or the next sleep ends.
-    Wait,
-    /// Time passes until a provider forgets a key.
-    ExpireKey,
-    /// Time passes, for just longer than one of the durations in the jobs' conditions.
-    Delay(u8),
-    /// The client crashes.
-    Crash(u8),
-    /// The lock service loses its storage.
-    LoseLock(u8),
-}
-
-/// What the network loses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Loss {
-    /// The request never arrives.
-    Request,
-    /// The request takes effect, but its response never arrives.
-    Response,
-}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct State {
     pub(super) clients: [Id; CLIENTS_MAX],
     pub(super) objects: [Id; OBJECTS_MAX],
+    /// The set of requests that the network holds.
+    pub(super) held: Id,
     /// The held time since the run began.
     pub(super) now_ms: u64,
     pub(super) is_paused: [bool; CLIENTS_MAX],
     /// Whether a pause has just begun. One in which no time passes is only another order of lines.
     pub(super) must_wait: bool,
+    /// A bit for each object that is down.
+    pub(super) down: u8,
+}
+
+impl State {
+    pub(super) fn is_down(&self, node: usize) -> bool {
+        self.down & 1 << node != 0
+    }
+}
+
+/// The result of a move.
+#[derive(Clone, Copy)]
+pub(super) struct Step {
+    pub(super) state: State,
+    /// The line that a client has run, and its request.
+    pub(super) line: Option<LineRun>,
+    pub(super) request: Option<Id>,
+    /// The client that has started over.
+    pub(super) retrying: Option<usize>,
+}
+
+impl From<State> for Step {
+    fn from(state: State) -> Self {
+        Self { state, line: None, request: None, retrying: None }
+    }
 }
 
 pub(super) struct System<'a> {
-    script: &'a Script,
-    clients: Clients<'a>,
+    pub(super) script: &'a Script,
+    pub(super) clients: Clients<'a>,
     pub(super) objects: Objects<'a>,
+    pub(super) network: Network,
     pub(super) first: State,
-    /// The durations in the jobs' conditions, shortest first.
-    timeouts_ms: Vec<u64>,
-}
-
-/// The moves that `make` builds from each number below `n`.
-fn each(n: usize, make: impl Fn(u8) -> Move) -> impl Iterator<Item = Move> {
-    (0..u8::try_from(n).unwrap_or(u8::MAX)).map(make)
+    pub(super) reads_clock: bool,
+    /// Whether the network forgets a request that can no longer have an effect. Only a test of that
+    /// reduction turns it off.
+    pub(super) drops_spent_requests: bool,
 }
 
 impl<'a> System<'a> {
-    pub(super) fn new(
-        script: &'a Script,
-        variant: &str,
-        clients: Clients<'a>,
-        objects: Objects<'a>,
-        first: State,
-    ) -> Self {
-        Self { script, clients, objects, first, timeouts_ms: script.timeouts_ms(variant) }
-    }
-
     /// The states of clients and of objects that are stored.
     pub(super) fn n_parts(&self) -> usize {
         self.clients.len() + self.objects.len()
@@ -96,7 +78,7 @@ impl<'a> System<'a> {
     }
 
     pub(super) fn job(&self, state: &State, client: usize) -> (Interpreter<'a>, &JobState) {
-        (self.clients.interpreters[client], self.clients.job(state.clients[client]))
+        (self.clients.interpreters[client], self.clients.get(state.clients[client]).job())
     }
 
     pub(super) fn has_ended(&self, state: &State, client: usize) -> bool {
@@ -104,217 +86,181 @@ impl<'a> System<'a> {
         interpreter.line(job).is_none()
     }
 
-    fn is_working(&self, state: &State, client: usize) -> bool {
+    /// Whether every job has ended.
+    pub(super) fn is_over(&self, state: &State) -> bool {
+        (0..self.n_clients()).all(|client| self.has_ended(state, client))
+    }
+
+    pub(super) fn is_working(&self, state: &State, client: usize) -> bool {
         let (interpreter, job) = self.job(state, client);
         interpreter.is_working(job)
     }
 
-    pub(super) fn exceeds_attempts(&self, state: &State) -> bool {
-        (0..self.n_clients()).any(|client| self.job(state, client).1.n_retries >= ATTEMPTS_MAX)
+    pub(super) fn takes_retry(&self, run: LineRun) -> bool {
+        let lines = &self.clients.interpreters[run.client].job.lines;
+        run.exit.is_some_and(|exit| lines[exit].action == JobAction::Retry)
     }
 
-    /// A rule for the end counts once every job has ended.
-    pub(super) fn broken_rule(&self, state: &State) -> Option<&'a StatedRule> {
-        let is_over = (0..self.n_clients()).all(|client| self.has_ended(state, client));
-        let value = |(object, key): &Field| {
-            let node = self.objects.nodes.iter().position(|node| node == object);
-            node.map_or(0, |node| self.objects.get(state.objects[node]).value(key.as_str()))
+    /// A key of the object with this name. A key that has no value counts as 0.
+    pub(super) fn value(&self, state: &State, (object, key): (&str, &str)) -> i64 {
+        let node = self.objects.nodes.iter().position(|node| node.name() == object);
+        node.map_or(0, |node| self.objects.get(state.objects[node]).value(key))
+    }
+
+    /// `None` if the move is not possible, or changes nothing.
+    pub(super) fn apply(&mut self, state: &State, next: Move) -> Result<Option<Step>, String> {
+        let after = match next {
+            Move::Wait | Move::ExpireKey | Move::Delay(_) => self.wait(state, next)?,
+            Move::LoseRenewal { watchdog, is_last } => {
+                self.lose_renewal(state, watchdog.into(), is_last)?
+            }
+            _ if state.must_wait => None,
+            Move::Run(client, mishap) => return self.run(state, client.into(), mishap),
+            Move::Crash(client) => return self.crash(state, client.into()),
+            Move::CrashAtEnd(client) => return self.crash_at_end(state, client.into()),
+            Move::Deliver(position) => self.deliver(state, position.into())?,
+            Move::Pause(spared) => Some(self.pause(state, spared)),
+            Move::LoseLock(node) => Some(self.lose_lock(state, node.into())?),
+            Move::Down(node) => (self.is_needed(state, node.into())?)
+                .then_some(State { down: state.down | 1 << node, ..*state }),
+            Move::Restart(node) => Some(State { down: state.down & !(1 << node), ..*state }),
         };
-        self.script.rules.iter().find(|rule| (is_over || !rule.is_at_end) && !rule.holds(value))
+        Ok(after.filter(|after| after != state).map(Step::from))
     }
 
-    /// The moves that are no faults. The plainest story comes first: the client that ran `last` goes
-    /// on, and a paused one waits for the others.
-    pub(super) fn moves(&self, state: &State, last: Option<Move>) -> Vec<Move> {
-        let mut moves = Vec::from_iter(each(self.n_clients(), |client| Move::Run(client, None)));
-        moves.sort_by_key(|next| match (*next, last) {
-            (Move::Run(own, _), Some(Move::Run(other, _))) if own == other => 0,
-            (Move::Run(own, _), _) if !state.is_paused[usize::from(own)] => 1,
-            _ => 2,
-        });
-        moves.push(Move::Wait);
-        if state.must_wait {
-            moves.extend(self.delays(state));
-        }
-        moves
-    }
-
-    pub(super) fn faults(&self, state: &State) -> Vec<Move> {
-        let mut moves = Vec::new();
-        let (n_clients, n_objects) = (self.n_clients(), self.objects.nodes.len());
-        for fault in self.script.searched_faults() {
-            match fault {
-                JobFault::Pause => moves.push(Move::Pause),
-                JobFault::LostMessage => {
-                    for loss in [Loss::Response, Loss::Request] {
-                        moves.extend(each(n_clients, |client| Move::Run(client, Some(loss))));
-                    }
-                }
-                JobFault::Crash => moves.extend(each(n_clients, Move::Crash)),
-                JobFault::KeyExpiry => moves.push(Move::ExpireKey),
-                JobFault::LostLock => moves.extend(each(n_objects, Move::LoseLock)),
-            }
-        }
-        // Within a pause, a delay is only that pause's length.
-        if !state.must_wait {
-            moves.extend(self.delays(state));
-        }
-        moves
-    }
-
-    /// A delay that outlasts a key is that other fault.
-    fn delays(&self, state: &State) -> impl Iterator<Item = Move> {
-        let key_ms = self.key_expiry_ms(state).unwrap_or(u64::MAX);
-        let is_short =
-            move |next: &Move| self.end_of_wait(state, *next).is_some_and(|it| it < key_ms);
-        each(self.timeouts_ms.len(), Move::Delay).filter(is_short)
-    }
-
-    /// The wait that a run without faults needs, once no client can get any further.
-    pub(super) fn idle_wait(&self, state: &State) -> Option<Move> {
-        let longest = each(self.timeouts_ms.len(), Move::Delay).last();
-        self.end_of_wait(state, Move::Wait).map(|_| Move::Wait).or(longest)
-    }
-
-    /// The state after a move, or `None` if the move is not possible.
-    pub(super) fn apply(&mut self, state: &State, next: Move) -> Result<Option<State>, String> {
-        let mut after = State { must_wait: false, ..*state };
-        match next {
-            Move::Wait | Move::ExpireKey | Move::Delay(_) => return self.wait(state, next),
-            _ if state.must_wait => return Ok(None),
-            Move::Run(client, loss) => return self.run(state, client.into(), loss),
-            Move::Pause => {
-                for (client, paused) in after.is_paused[..self.n_clients()].iter_mut().enumerate() {
-                    *paused |= self.is_working(state, client);
-                }
-                after.must_wait = after != *state;
-            }
-            Move::Crash(client) => {
-                let client = usize::from(client);
-                if self.is_working(state, client) && !state.is_paused[client] {
-                    let own = state.clients[client];
-                    after.clients[client] = self.clients.take(own, Input::Crash, 0, &self.objects);
-                }
-            }
-            Move::LoseLock(node) => {
-                let node = usize::from(node);
-                let kind = self.objects.nodes[node].object_kind();
-                if matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server)) {
-                    after.objects[node] = self.objects.lose_storage(state.objects[node])?;
-                }
-            }
-        }
-        Ok((after != *state).then_some(after))
-    }
-
-    /// `None` if the client has ended, is asleep, or waits for a lock.
-    fn run(
+    /// `None` if the client has ended, is asleep, or waits for a lock or for an object that is down.
+    pub(super) fn run(
         &mut self,
         state: &State,
         client: usize,
-        loss: Option<Loss>,
-    ) -> Result<Option<State>, String> {
-        let (own, mut after) = (state.clients[client], *state);
-        if self.has_ended(state, client) || self.clients.job(own).wakes_at_ms > Some(state.now_ms) {
+        mishap: Option<Mishap>,
+    ) -> Result<Option<Step>, String> {
+        let wakes_at_ms = self.job(state, client).1.wakes_at_ms;
+        if self.has_ended(state, client) || wakes_at_ms > Some(state.now_ms) {
             return Ok(None);
         }
-        let input = match self.clients.request(own, state.now_ms, &mut self.objects)? {
-            None if loss.is_some() => return Ok(None),
-            None => Input::Waking,
-            Some(request) if loss == Some(Loss::Request) => Input::Exchange(request, None),
-            Some(request) => {
-                let object = &mut after.objects[self.objects.request(request).0];
-                let reply;
-                (*object, reply) = self.objects.handle(*object, request)?;
-                Input::Exchange(request, reply.filter(|_| loss.is_none()))
+        let mut resumed = *state;
+        resumed.is_paused[client] = false;
+        let mut after = resumed;
+        let request = self.next_request(state, client)?;
+        let input = match request {
+            None if mishap.is_some() => return Ok(None),
+            None => {
+                // The end of a sleep is a wait, in which overdue watchdogs renew their leases.
+                after = self.pass_time(&after, state.now_ms)?;
+                Input::Waking
             }
+            Some(request) => Input::Exchange(request, self.send(&mut after, request, mishap)?),
         };
-        after.clients[client] = self.clients.take(own, input, state.now_ms, &self.objects);
-        if after == *state {
+        let Transition { next, line, has_retried } =
+            self.clients.take(after.clients[client], input, state.now_ms, &self.objects);
+        after.clients[client] = next;
+        let retrying = has_retried.then_some(client);
+        Ok((has_retried || after != resumed).then_some(Step {
+            state: after,
+            line,
+            request,
+            retrying,
+        }))
+    }
+
+    /// `None` in a sleep, and once the job has ended.
+    fn next_request(&mut self, state: &State, client: usize) -> Result<Option<Id>, String> {
+        self.clients.request(state.clients[client], state.now_ms, &mut self.objects)
+    }
+
+    /// Applies a request to `state`, and returns the response that its client gets, if any.
+    pub(super) fn send(
+        &mut self,
+        state: &mut State,
+        request: Id,
+        mishap: Option<Mishap>,
+    ) -> Result<Option<Id>, String> {
+        let (node, mut reply) = (self.objects.request(request).0, None);
+        if mishap != Some(Mishap::Timeout) && !state.is_down(node) {
+            (state.objects[node], reply) = self.objects.handle(state.objects[node], request)?;
+        }
+        let stays = matches!(mishap, Some(Mishap::Timeout | Mishap::Duplicate)).then_some(request);
+        let held = Vec::from_iter(self.network.held(state.held).iter().copied().chain(stays));
+        if !held.is_empty() {
+            state.held = self.hold(state, held)?;
+        }
+        Ok(reply.filter(|_| mishap != Some(Mishap::LostResponse)))
+    }
+
+    /// The set of those `requests` that can still have an effect.
+    fn hold(&mut self, state: &State, requests: Vec<Id>) -> Result<Id, String> {
+        let mut kept = Vec::with_capacity(requests.len());
+        for request in requests {
+            let object = state.objects[self.objects.request(request).0];
+            if !(self.drops_spent_requests && self.objects.is_spent(object, request)?) {
+                kept.push(request);
+            }
+        }
+        Ok(self.network.add(kept))
+    }
+
+    /// `None` unless the request changes its object, because it could as well have stayed in flight.
+    fn deliver(&mut self, state: &State, position: usize) -> Result<Option<State>, String> {
+        let mut held = self.network.held(state.held).to_vec();
+        let request = held.remove(position);
+        let mut after = State { held: self.network.add(held), ..*state };
+        self.send(&mut after, request, None)?;
+        Ok((after.objects != state.objects).then_some(after))
+    }
+
+    fn pause(&self, state: &State, spared: u8) -> State {
+        let mut after = *state;
+        for client in (0..self.n_clients()).filter(|client| spared & 1 << client == 0) {
+            after.is_paused[client] |= self.is_working(state, client);
+        }
+        State { must_wait: after != *state, ..after }
+    }
+
+    /// A paused client could as well have crashed before its pause.
+    fn crash(&mut self, state: &State, client: usize) -> Result<Option<Step>, String> {
+        if self.has_ended(state, client) || state.is_paused[client] {
             return Ok(None);
         }
-        after.is_paused[client] = false;
-        Ok(Some(after))
+        let step = self.with_crash(Step::from(*state), state, client);
+        // On its first line, a client has nothing to lose but its job or a random key.
+        let matters = self.is_working(state, client)
+            || self.next_request(state, client)? != self.next_request(&step.state, client)?;
+        Ok(matters.then_some(step))
     }
 
-    fn wait(&mut self, state: &State, wait: Move) -> Result<Option<State>, String> {
-        let Some(until_ms) = self.end_of_wait(state, wait) else { return Ok(None) };
-        for client in (0..self.n_clients()).filter(|client| !state.is_paused[*client]) {
-            if self.is_working(state, client) {
-                let can_run = self.run(state, client, None)?.is_some();
-                // Only the shortest wait can't outlast a sleep, or the wait for a lock.
-                if can_run || wait != Move::Wait {
-                    return Ok(None);
-                }
+    /// After any other line, or one without an effect, a crash between two lines does the same.
+    fn crash_at_end(&mut self, state: &State, client: usize) -> Result<Option<Step>, String> {
+        let last = (self.run(state, client, None)?)
+            .filter(|it| self.has_ended(&it.state, client) && it.state.objects != state.objects);
+        Ok(last.map(|step| self.with_crash(step, state, client)))
+    }
+
+    /// `step`, but with the client crashed at its place in `state`.
+    fn with_crash(&mut self, mut step: Step, state: &State, client: usize) -> Step {
+        let crashed =
+            self.clients.take(state.clients[client], Input::Crash, state.now_ms, &self.objects);
+        (step.state.clients[client], step.retrying) =
+            (crashed.next, crashed.has_retried.then_some(client));
+        step
+    }
+
+    fn lose_lock(&mut self, state: &State, node: usize) -> Result<State, String> {
+        let (kind, mut after) = (self.objects.nodes[node].object_kind(), *state);
+        if matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server)) && !state.is_down(node) {
+            after.objects[node] = self.objects.lose_storage(state.objects[node])?;
+        }
+        Ok(after)
+    }
+
+    /// Whether a client or a watchdog is about to call the object. An outage goes unnoticed until then.
+    fn is_needed(&mut self, state: &State, node: usize) -> Result<bool, String> {
+        for client in 0..self.n_clients() {
+            let request = self.next_request(state, client)?;
+            if request.is_some_and(|request| self.objects.request(request).0 == node) {
+                return Ok(true);
             }
         }
-        let mut after = State { now_ms: until_ms, must_wait: false, ..*state };
-        for (node, object) in after.objects.iter_mut().enumerate().take(self.objects.nodes.len()) {
-            *object = self.renewed(state, node, START_MS + until_ms)?;
-            *object = self.objects.advance(*object, START_MS + until_ms)?;
-        }
-        Ok(Some(after))
-    }
-
-    fn end_of_wait(&self, state: &State, wait: Move) -> Option<u64> {
-        match wait {
-            Move::ExpireKey => self.key_expiry_ms(state),
-            Move::Delay(nth) => Some(state.now_ms + self.timeouts_ms[usize::from(nth)] + 1_000),
-            _ => {
-                let unwatched =
-                    (0..self.objects.nodes.len()).filter(|it| self.watchdog(state, *it).is_none());
-                let locks =
-                    unwatched.filter_map(|it| self.objects.get(state.objects[it]).lock_expiry_ms());
-                let sleeps =
-                    (0..self.n_clients()).filter_map(|it| self.job(state, it).1.wakes_at_ms);
-                let all = locks.map(|at_ms| at_ms.saturating_sub(START_MS)).chain(sleeps);
-                all.filter(|at_ms| *at_ms > state.now_ms).min()
-            }
-        }
-    }
-
-    fn key_expiry_ms(&self, state: &State) -> Option<u64> {
-        let objects = state.objects[..self.objects.nodes.len()].iter();
-        let all = objects.filter_map(|object| self.objects.get(*object).key_expiry_ms());
-        all.map(|at_ms| at_ms.saturating_sub(START_MS)).filter(|at_ms| *at_ms > state.now_ms).min()
-    }
-
-    /// The running client whose watchdog renews this object's lease, and its renewal.
-    fn watchdog(&self, state: &State, node: usize) -> Option<(usize, ClientCommand)> {
-        (0..self.n_clients()).filter(|client| !state.is_paused[*client]).find_map(|client| {
-            let (interpreter, job) = self.job(state, client);
-            let mut leases = interpreter.job.watched_leases();
-            let (lease, ttl_ms) =
-                leases.find(|(it, _)| it.as_str() == self.objects.nodes[node].name())?;
-            let is_holder = self.objects.get(state.objects[node]).is_held_by(self.name(client));
-            let (lease, ttl_ms) = (lease.clone(), ttl_ms.try_into().ok()?);
-            (is_holder && job.locks.contains(&lease))
-                .then_some((client, ClientCommand::Renew { lease, ttl_ms, token: None }))
-        })
-    }
-
-    /// The object's state after the renewals that are due by the Unix time `until_ms`.
-    fn renewed(&mut self, state: &State, node: usize, until_ms: u64) -> Result<Id, String> {
-        let mut object = state.objects[node];
-        let Some((client, renewal @ ClientCommand::Renew { ttl_ms, .. })) =
-            self.watchdog(state, node)
-        else {
-            return Ok(object);
-        };
-        let request = self.clients.build(state.clients[client], &renewal, &mut self.objects)?;
-        for _ in 0..RENEWALS_MAX {
-            let expiry_ms = self.objects.get(object).lock_expiry_ms().unwrap_or(u64::MAX);
-            let due_ms = expiry_ms.saturating_sub(2 * ttl_ms.get() / 3);
-            if due_ms > until_ms {
-                return Ok(object);
-            }
-            object = self.objects.advance(object, due_ms.max(START_MS + state.now_ms))?;
-            object = self.objects.handle(object, request)?.0;
-        }
-        let name = self.name(client);
-        Err(format!(
-            "{name}'s watchdog would renew more than {RENEWALS_MAX} times: use a shorter sleep or a \
-             longer TTL"
-        ))
+        Ok(self.watchdogs(state).iter().any(|watchdog| watchdog.node == node))
     }
 }

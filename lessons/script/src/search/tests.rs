@@ -1,27 +1,35 @@
 mod designs;
 mod generated;
+mod injected;
+mod renaming;
+mod verdicts;
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use protocol::invariant::{Checkers, Invariant};
 
 use super::*;
-use crate::runner::Runner;
+use crate::runner::{RunError, Runner};
 use crate::sim_driver::{SimDriver, block_on};
 use crate::{parse, with_steps};
 
-fn search(text: &str) -> Result<Progress, String> {
+fn search(text: &str, states_max: usize) -> Result<Progress, String> {
     let script = parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    Search::new(&script, "")?.advance(usize::MAX)
+    Search { states_max, ..Search::new(&script, "")? }.advance(usize::MAX)
+}
+
+fn run(text: &str, steps: &str) -> Result<Rc<SimDriver>, RunError> {
+    let text = with_steps(text, steps);
+    let script = parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    let driver = Rc::new(SimDriver::new(7_000_000, script.preset("")));
+    block_on(Runner::new(script, "", Rc::clone(&driver)).run_to_end())?;
+    Ok(driver)
 }
 
 /// The titles of the rules that the one judge finds broken, after a run of these steps.
 fn broken_rules(text: &str, steps: &str) -> Vec<String> {
-    let text = with_steps(text, steps);
-    let script = parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    let driver = Rc::new(SimDriver::new(7_000_000, script.preset("")));
-    let mut runner = Runner::new(script, "", Rc::clone(&driver));
-    block_on(runner.run_to_end()).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    let driver = run(text, steps).unwrap_or_else(|error| panic!("{error}\n{text}\n{steps}"));
     let mut checkers = Checkers::new();
     driver.world().log().iter().for_each(|event| checkers.observe(event));
     let broken = checkers.violations().iter().filter(|it| it.invariant == Invariant::StatedRules);
@@ -29,15 +37,36 @@ fn broken_rules(text: &str, steps: &str) -> Vec<String> {
     positions.map(|position| checkers.stated_rules()[position].rule.title.clone()).collect()
 }
 
-/// Searches, and replays any failing run.
 fn verdict(text: &str) -> Progress {
-    let found = search(text).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
+    verdict_within(text, STATES_MAX)
+}
+
+/// Searches, and replays any failing run.
+fn verdict_within(text: &str, states_max: usize) -> Progress {
+    let found = search(text, states_max).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
     let broken = broken_rules(text, &found.steps);
     match found.status {
         Status::Broken => assert!(broken.contains(&found.subject), "{text}\n{}", found.steps),
         _ => assert_eq!(broken, [""; 0], "{text}\n{}", found.steps),
     }
     found
+}
+
+/// The values of the first rule's fields, wherever a search has seen every job end.
+fn final_values(search: &Search<'_>) -> BTreeSet<Vec<i64>> {
+    let (system, fields) = (&search.system, search.system.script.rules[0].fields());
+    let values = |state: &State| {
+        Vec::from_iter(
+            fields.iter().map(|(node, key)| system.value(state, (node.name(), key.as_str()))),
+        )
+    };
+    search
+        .states
+        .iter()
+        .map(|(state, _)| state)
+        .filter(|state| system.is_over(state))
+        .map(values)
+        .collect()
 }
 
 const ONCE: &str =
@@ -99,8 +128,47 @@ fn a_client_that_can_never_finish_is_stuck_but_one_that_polls_is_not() {
     let found = verdict(&with_job("crash", job));
     assert_eq!((found.status, found.n_faults), (Status::Stuck, 1));
     let unclaimed = "write db x=1; claim db; charge stripe id=k";
-    let found = search(&with_job("pause", unclaimed));
+    let found = search(&with_job("pause", unclaimed), STATES_MAX);
     assert!(found.is_err_and(|problem| problem.starts_with("line 8: A was never granted")));
+}
+
+#[test]
+fn a_count_that_a_price_multiplies_is_an_amount() {
+    let text = with_job("pause", "charge stripe amount=49 id=k");
+    let found = verdict(&format!("{text}rule R stripe.charged = $49 * stripe.charges"));
+    assert_eq!((found.status, found.caveats), (Status::Holds, Vec::new()));
+}
+
+#[test]
+fn a_verdict_names_what_no_run_exercised() {
+    let job = "read db paid; stop if paid=2; charge stripe amount=49 id=k; charge stripe amount=49 id=k; \
+        confirm stripe draft=7 or continue; write db refunded=1 if paid=1";
+    let found = verdict(&with_job("crash", job));
+    let expected = [
+        Caveat::LineNeverRan(9),
+        Caveat::RequestNeverSucceeded(11),
+        Caveat::RequestNeverSucceeded(12),
+        Caveat::LineNeverRan(13),
+    ];
+    assert_eq!((found.status, found.caveats), (Status::Holds, expected.into()));
+}
+
+#[test]
+fn a_line_that_runs_only_past_the_bound_is_inconclusive() {
+    // Only the token counts the attempts, so the job doesn't look like a loop.
+    let job = "acquire lock ttl=30s; charge stripe id=k; write db n=1 if token>20; \
+        confirm stripe draft=9 if token<=20; finally release lock";
+    let found = verdict(&with_job("pause", job));
+    assert_eq!(found.status, Status::Inconclusive);
+    assert_eq!(found.caveats[0], Caveat::LineBeyondBound(10));
+}
+
+#[test]
+fn the_longest_name_of_a_job_can_lock() {
+    let name = "j".repeat(64);
+    let job = "lock redis ttl=30s\ncharge stripe id=k\nfinally unlock redis";
+    let found = verdict(&format!("{ONCE}server redis\nfaults pause\njob {name}\n{job}"));
+    assert_eq!((found.status, found.caveats), (Status::Holds, Vec::new()));
 }
 
 #[test]
@@ -124,8 +192,17 @@ fn a_script_that_cannot_be_searched_says_why() {
         (format!("{ONCE}shard a b c d\n{job}"), "at most 6"),
         (format!("{ONCE}pause A\n{job}"), "line 6: the search injects"),
         (format!("{ONCE}rule R db.piad = 0\n{job}"), "`db.piad`, which no job sets"),
+        (format!("{ONCE}{job}sleep 99999999d"), "line 8: the search can skip at most"),
+        (format!("{ONCE}{job}read db n\nwrite db m=1 if=read"), "line 9: the client must read m"),
+        (format!("{ONCE}rule R stripe.charges <= $49\n{job}"), "the count `stripe.charges` with"),
+        (format!("{ONCE}rule R $49 >= stripe.charge\n{job}"), "the count `stripe.charge` with"),
+        (format!("{ONCE}rule R stripe.charge <= stripe.charged\n{job}"), "with dollars"),
+        (format!("{ONCE}rule R db.n = 0 if stripe.charges > $49\n{job}"), "with dollars"),
+        (format!("{ONCE}{job}count stripe\nstop if count>=$49"), "line 9: `count` is a count"),
+        (format!("{ONCE}rule R db.mark <= 1\n{job}write db mark=2"), "rename the key"),
+        (format!("{ONCE}{job}call stripe charges"), "rename the action"),
     ] {
-        let problem = search(&text).unwrap_err();
+        let problem = search(&text, STATES_MAX).unwrap_err();
         assert!(problem.contains(cause), "{problem}");
     }
 }

@@ -79,7 +79,7 @@ fn a_reordered_write_is_checked_only_by_name() {
 
 #[test]
 fn work_on_a_key_that_another_shard_serves_is_a_violation() {
-    let lines = "A apply stock apples=1\nA work other key=apples n=1 each_ms=1\n\
+    let lines = "A open stock epoch=1\nA apply stock apples=1 epoch=1\nA work other key=apples n=1 each_ms=1\n\
                  expect broken one_shard_per_key";
     assert!(checks(lines)[0].met);
 }

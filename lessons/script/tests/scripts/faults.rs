@@ -19,15 +19,7 @@ const PREAMBLE: &str =
     "clients A B\nlease orders\nresource ledger\nshard stock\nstep one \"One\"\n";
 
 fn run(text: &str) -> Result<Rc<SimDriver>, RunError> {
-    let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let script = parse(&format!("{PREAMBLE}{text}")).unwrap_or_else(|error| panic!("{error}"));
-    let mut runner = Runner::new(script, "", Rc::clone(&driver));
-    for report in block_on(runner.run_to_end())? {
-        for check in report.checks() {
-            assert!(check.met, "line {}: {} but {}", check.line, check.expected, check.found);
-        }
-    }
-    Ok(driver)
+    crate::support::run(&format!("{PREAMBLE}{text}"))
 }
 
 fn check(text: &str) -> Rc<SimDriver> {

@@ -73,3 +73,11 @@ fn a_client_can_be_named_provider() {
     let script = parse("clients provider\nprovider stripe\nprovider charge stripe").unwrap();
     assert_eq!((script.declarations.objects.len(), script.setup.len()), (1, 1));
 }
+
+#[test]
+fn a_run_does_not_start_with_a_rule_that_compares_a_count_with_dollars() {
+    let text =
+        "clients A\nprovider stripe\nrule Once stripe.charges <= $49\nstep s S\nA charge stripe";
+    let error = crate::support::run(text).err().unwrap();
+    assert!(error.problem.contains("use `stripe.charged` for the amount"), "{error}");
+}

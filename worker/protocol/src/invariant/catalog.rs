@@ -145,7 +145,8 @@ impl Invariant {
                 "A client's older write to a key is never applied on top of its newer one."
             }
             Self::OneShardPerKey => {
-                "No two shards serve the same key at the same time, and a sealed shard never writes."
+                "No two shards of a shard map serve the same key at the same time, and a sealed \
+                 shard never writes."
             }
             Self::Agreement => "Either all participants commit a transaction or none do.",
             Self::Validity => {

@@ -163,8 +163,19 @@ impl StatedRule {
     /// Whether the comparison is true, or the condition false. `value` must give 0 for a key that
     /// has no value.
     pub fn holds(&self, value: impl Fn(&Field) -> i64) -> bool {
-        self.condition.as_ref().is_some_and(|it| !it.comparison.holds(&it.left, &it.right, &value))
-            || self.comparison.holds(&self.left, &self.right, &value)
+        !self.applies(&value) || self.comparison.holds(&self.left, &self.right, &value)
+    }
+
+    /// Whether the condition is true, if there is one.
+    pub fn applies(&self, value: impl Fn(&Field) -> i64) -> bool {
+        self.condition.as_ref().is_none_or(|it| it.comparison.holds(&it.left, &it.right, &value))
+    }
+
+    /// The rule's own comparison, and then its condition.
+    pub fn comparisons(&self) -> Vec<Condition> {
+        let Self { left, comparison, right, is_money, condition, .. } = self.clone();
+        let own = Condition { left, comparison, right, is_money };
+        [own].into_iter().chain(condition.map(|it| *it)).collect()
     }
 }
 

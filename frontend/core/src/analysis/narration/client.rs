@@ -24,6 +24,19 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
         TraceKind::RequestDuplicated { to } => {
             format!("The network duplicates client {name}'s request to {}.", names.phrase(to))
         }
+        TraceKind::RequestHeld { to, is_duplicate: false, .. } => format!(
+            "Client {name}'s request to {} times out, but it is still in flight.",
+            names.phrase(to)
+        ),
+        TraceKind::RequestHeld { to, .. } => format!(
+            "The network duplicates client {name}'s request to {}, and holds the duplicate.",
+            names.phrase(to)
+        ),
+        TraceKind::RequestReleased { to } => format!(
+            "The network delivers client {name}'s held request to {}, although the client no \
+             longer waits for it.",
+            names.phrase(to)
+        ),
         TraceKind::ReplyReceived { from, summary, .. } => {
             format!("Client {name} gets a response from {}: {summary}.", names.phrase(from))
         }
@@ -46,7 +59,10 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
                 format!("Client {name} stops its job, because `{}`.", literal(condition))
             }
             (JobTurn::Stops, None) => format!("Client {name} gives up after the failure."),
-            (JobTurn::Retries, _) => format!("Client {name} starts its job over."),
+            (JobTurn::Retries, Some(condition)) => {
+                format!("Client {name} starts its job over, because `{}`.", literal(condition))
+            }
+            (JobTurn::Retries, None) => format!("Client {name} starts its job over."),
             (JobTurn::Crashes, _) => {
                 format!("Client {name} crashes, and releases nothing that it holds.")
             }

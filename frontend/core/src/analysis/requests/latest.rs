@@ -60,6 +60,8 @@ fn status(trip: &Trip, log: &Playback) -> (String, bool) {
         (None, Fate::Arrived(_)) if trip.message.is_untraced => {
             (rejection.map_or("handled", Code::as_str), true)
         }
+        (None, Fate::Arrived(_)) if trip.is_abandoned => ("arrived late", false),
+        (None, _) if trip.is_abandoned => ("timed out", false),
         (None, Fate::InTransit) if trip.is_delayed => ("delayed", false),
         (None, _) => ("pending", false),
     };

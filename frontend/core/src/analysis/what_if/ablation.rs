@@ -4,7 +4,7 @@
 //! them do so. A replay can therefore show that a fault is needed, but it clears a fault only if the
 //! log doesn't link that fault to the damage either.
 
-use script::{ClientCommand, Command, Line, ObjectCommand, Script};
+use script::{ClientCommand, Command, Line, MessageFault, ObjectCommand, Script};
 
 use super::{outcome, simulate};
 use crate::playback::cause::{Cause, LinkKind};
@@ -83,15 +83,21 @@ fn is_fault(command: &Command) -> bool {
     )
 }
 
-/// The script without a fault, and without the `resume` that ends it.
+/// The script without a fault, and without the command that ends it.
 fn without(script: &Script, step: usize, line: usize) -> Script {
     let mut script = script.clone();
-    if let Command::Pause(client) = script.steps[step].lines.remove(line).command {
-        let resume = Command::Resume(client);
+    let end = match script.steps[step].lines.remove(line).command {
+        Command::Pause(client) => Some(Command::Resume(client)),
+        Command::Message(client, MessageFault::HoldRequest | MessageFault::HoldDuplicate) => {
+            Some(Command::DeliverRequest(client, 1))
+        }
+        _ => None,
+    };
+    if let Some(end) = end {
         let mut later = script.steps.iter_mut().enumerate().skip(step);
         later.any(|(position, it)| {
             let first = if position == step { line } else { 0 };
-            let found = it.lines[first..].iter().position(|line| line.command == resume);
+            let found = it.lines[first..].iter().position(|line| line.command == end);
             found.map(|offset| it.lines.remove(first + offset)).is_some()
         });
     }

@@ -97,6 +97,7 @@ impl<'a> Context<'a, '_> {
             response: trip.response.map(|(index, _)| self.log.at(index)),
             reports: self.request_of(trip).and_then(|request| self.rejection_of(request)),
             is_duplicate: trip.copy > 0,
+            is_abandoned: trip.is_abandoned,
             is_retry: trip.message.operation == Verb::Run
                 && self.trips.iter().any(is_same_transfer),
             version: trip.result.and_then(|index| self.version_at(index)),

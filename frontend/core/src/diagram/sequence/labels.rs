@@ -141,9 +141,13 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         .and_then(|result| kinds::label(Place::Request, result, &snapshot.emphasis.names));
     let result =
         result.or_else(|| routine_response(&arrow.call)).unwrap_or_default() + &version(arrow);
+    let has_timed_out = arrow.call.is_abandoned && !arrow.call.is_duplicate;
     match leg.end {
         End::Arrived if arrow.departure.is_some() => format!("late {name}{result}"),
         End::Arrived => name + &result,
+        End::InTransit if has_timed_out => name + " times out, still in flight",
+        End::Late if has_timed_out => name + " times out",
+        End::InTransit if arrow.call.is_abandoned => name + " in flight",
         End::InTransit => name,
         End::Held(_) if snapshot.object(&leg.from).is_some_and(|it| it.host.is_down()) => {
             name + ": not delivered"

@@ -274,3 +274,30 @@ fn an_update_that_fails_shows_its_idempotency_key() {
     let labels = (0..rows.len()).map(|position| super::labels::label(&rows, position, &snapshot));
     assert_eq!(labels.filter(|label| label.contains("ID k7")).count(), 1);
 }
+
+#[test]
+fn a_request_that_timed_out_is_in_flight_until_it_arrives() {
+    let header = "clients A\nprovider stripe\n";
+    let held = "hold request from A\nA charge stripe amount=49\nA count stripe\n";
+    let log = run(header, held);
+    assert_in_order(
+        &rows(&log),
+        &["A to stripe: charge $49 times out, still in flight", "A to stripe: count"],
+    );
+    let last = log.snapshot_at(log.len());
+    assert_eq!(crate::kinds::client::awaited(&last.clients[0], &last), None);
+    let late = rows(&run(header, &format!("{held}deliver request from A")));
+    let labels =
+        ["charge $49 times out", "count", "late charge $49"].map(|it| format!("A to stripe: {it}"));
+    assert_in_order(&late, &labels.each_ref().map(String::as_str));
+    assert!(!late.concat().contains("in flight"), "{late:?}");
+}
+
+#[test]
+fn a_held_duplicate_arrives_after_later_requests() {
+    let header = "clients A\nresource db\n";
+    let held = "hold duplicate from A\nA write db n=1\nA write db n=2\n";
+    assert!(rows(&run(header, held)).concat().contains("in flight"));
+    let late = rows(&run(header, &format!("{held}deliver request from A")));
+    assert_in_order(&late, &["A to db: write n = 2", "A to db: late duplicate write n = 1"]);
+}

@@ -8,6 +8,7 @@ use script::{JobLine, JobRequest, duration_text};
 
 use super::{Experiment, Lab};
 use crate::engine::job::{is_paused, places};
+use crate::playback::trip::Fate;
 use crate::wording::span;
 
 /// How much longer than the longest TTL a wait is.
@@ -44,6 +45,12 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
                 format!("{client} sends its next request, which arrives, but times out."),
                 vec![format!("drop reply to {client}"), format!("{client} next")],
             ));
+            all.push(entry(
+                lab,
+                format!("Hold {client}'s {} request until it times out", request.verb),
+                format!("{client} gives up on its next request, which can still arrive later."),
+                vec![format!("hold request from {client}"), format!("{client} next")],
+            ));
         }
         if interpreter.is_working(&state) {
             all.push(entry(
@@ -57,6 +64,26 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     all
 }
 
+/// Each client's oldest held request. It outlasts its job, and any script can have one.
+fn deliveries(lab: &Lab<'_>) -> Vec<Experiment> {
+    let of_client = |client: &Label| {
+        let mut held = lab.state.open_trips.iter().filter(|trip| trip.fate == Fate::Held);
+        let trip =
+            held.find(|it| it.message.client().is_some_and(|it| it.name() == client.as_str()))?;
+        let request = if trip.copy > 0 { "duplicate" } else { "request" };
+        Some(entry(
+            lab,
+            format!("Deliver {client}'s held {request}"),
+            format!(
+                "It reaches {} now, and {client} never learns of that.",
+                lab.name(&trip.message.to)
+            ),
+            vec![format!("deliver request from {client}")],
+        ))
+    };
+    lab.script.declarations.clients.iter().filter_map(of_client).collect()
+}
+
 pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
     let rest = |(interpreter, _): (Interpreter<'_>, JobState)| {
         let client = interpreter.client;
@@ -68,7 +95,8 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
             vec![format!("{client} continue")],
         )
     };
-    let mut all = Vec::from_iter(running(lab).into_iter().map(rest));
+    let mut all = deliveries(lab);
+    all.extend(running(lab).into_iter().map(rest));
     if all.is_empty() {
         return all;
     }

@@ -1,7 +1,7 @@
 //! Words what the search of a script's jobs has found. A result keeps its bounds.
 
-use script::search::{ATTEMPTS_MAX, FAULTS_MAX, Progress, Status};
-use script::{JobFault, Script};
+use script::search::{ATTEMPTS_MAX, Caveat, FAULTS_MAX, Progress, Status, TURNS_MAX};
+use script::{JobAction, JobFault, Script};
 use strum::VariantArray as _;
 
 use crate::engine::stage::Report;
@@ -9,7 +9,7 @@ use crate::playback::Tone;
 use crate::wording::{count, list, literal};
 
 /// What the search never tries.
-const UNTRIED: [&str; 3] = ["delayed or duplicated requests", "clock jumps", "failures of a store"];
+const UNTRIED: [&str; 2] = ["clock jumps", "a store that loses or evicts data"];
 
 pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report {
     let Progress { status, n_states, n_faults, subject, .. } = progress;
@@ -28,18 +28,22 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
         ),
         Status::Stuck => Report::new(
             Tone::Warning,
-            format!("No rule breaks, but {subject} can get stuck."),
+            format!("{subject} can get stuck."),
             format!(
                 "The script's steps are now a run with {faults}, after which {} keeps waiting or \
-                 starting over, even if nothing else fails. {}",
-                literal(subject),
-                bounds(script, variant)
+                 starting over with work left to do, even if nothing else fails.",
+                literal(subject)
             ),
         ),
-        Status::Holds => {
+        Status::Holds | Status::Inconclusive => {
             let rules = if script.rules.len() == 1 { "The rule holds" } else { "The rules hold" };
-            let text = format!("{} That took {n_states}.", bounds(script, variant));
-            Report::new(Tone::Protection, format!("{rules}, within these bounds."), text)
+            let (tone, headline) = match status {
+                Status::Holds => (Tone::Protection, format!("{rules}, within these bounds.")),
+                _ => (Tone::Warning, "The search is inconclusive.".to_owned()),
+            };
+            let caveats = progress.caveats.iter().filter_map(|it| caveat(script, it));
+            let bounds = format!("{} That took {n_states}.", bounds(script, variant, progress));
+            Report::new(tone, headline, Vec::from_iter(caveats.chain([bounds])).join(" "))
         }
         Status::Incomplete => {
             let covered = match n_faults {
@@ -56,24 +60,63 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
     }
 }
 
-fn bounds(script: &Script, variant: &str) -> String {
+fn caveat(script: &Script, caveat: &Caveat) -> Option<String> {
+    let line = |number: &usize| {
+        let line = script.jobs.iter().flat_map(|job| &job.lines).find(|it| it.number == *number)?;
+        Some((format!("Line {number}, `{}`,", literal(&line.text)), &line.action))
+    };
+    Some(match caveat {
+        Caveat::NeverEnds(client) => format!(
+            "In one run, {} was still at work after {TURNS_MAX} more turns, so that run never \
+             ended.",
+            literal(client)
+        ),
+        Caveat::RuleNeverApplied(title) => {
+            format!("No run tested “{}”, because the rule never applied.", literal(title))
+        }
+        Caveat::RuleNeverChanged(title) => {
+            format!("No run tested “{}”, because its values never changed.", literal(title))
+        }
+        Caveat::LineBeyondBound(number) => {
+            format!("{} ran only past the search's bounds, without faults.", line(number)?.0)
+        }
+        Caveat::LineNeverRan(number) => match line(number)? {
+            (line, JobAction::Stop) => format!("{line} never stopped the job."),
+            (line, JobAction::Retry) => format!("{line} never started the job over."),
+            (line, _) => format!("{line} never ran."),
+        },
+        Caveat::RequestNeverSucceeded(number) => format!("{} never took effect.", line(number)?.0),
+        Caveat::EndsIdle(client) => {
+            format!("Some runs ended while {} was polling with nothing to do.", literal(client))
+        }
+    })
+}
+
+fn bounds(script: &Script, variant: &str, progress: &Progress) -> String {
     let clients =
         script.declarations.clients.iter().filter(|it| script.job_of(variant, it).is_some());
     let name = |fault: &&JobFault| match fault {
         JobFault::Pause => "pauses",
-        JobFault::LostMessage => "lost messages",
+        JobFault::LostMessage => "lost or late messages",
         JobFault::Crash => "crashes",
         JobFault::KeyExpiry => "expired keys",
         JobFault::LostLock => "lost locks",
+        JobFault::Duplicate => "duplicated requests",
+        JobFault::Outage => "outages",
     };
     let (tried, others): (Vec<_>, Vec<_>) =
         JobFault::VARIANTS.iter().partition(|it| script.searched_faults().contains(it));
-    let timeouts = (!script.timeouts_ms(variant).is_empty()).then_some("timeouts");
-    let tried = Vec::from_iter(tried.iter().map(name).chain(timeouts).map(str::to_owned));
+    let deadlines = script.reads_clock(variant).then_some("passing deadlines");
+    let tried = Vec::from_iter(tried.iter().map(name).chain(deadlines).map(str::to_owned));
     let untried = Vec::from_iter(others.iter().map(name).chain(UNTRIED).map(str::to_owned));
+    let iterations = match progress.n_iterations {
+        0 => String::new(),
+        n => format!(", {n} more for their loops,"),
+    };
     format!(
-        "The search tried every order of {}, with up to {ATTEMPTS_MAX} attempts each and \
-         {FAULTS_MAX} faults in a run: {}. It left out {}.",
+        "The search tried every order of {}, with up to {ATTEMPTS_MAX} attempts each{iterations} and \
+         {FAULTS_MAX} faults in a run: {}. It finished any longer run without more faults, and left \
+         out {}.",
         count(clients.count(), "client"),
         list(&tried),
         list(&untried)

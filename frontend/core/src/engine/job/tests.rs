@@ -1,13 +1,16 @@
 use lessons::lesson::Lesson;
 use lessons::scenarios::all_scenarios;
-use script::search::{Search, Status};
+use script::search::{Progress, Search, Status};
 use script::{parse, with_steps};
 
 use super::*;
 use crate::analysis::explain::caption;
+use crate::diagram::layout::grid::tests::check;
 use crate::engine::faults::{self, Experiment, Lab};
 use crate::engine::simulation::{START_MS, Simulation};
 use crate::engine::stage::Place;
+use crate::testing::golden;
+use crate::testing::test_logs::play;
 
 /// The first example's job, before any step.
 fn billing() -> Simulation {
@@ -88,6 +91,43 @@ fn a_lost_response_and_a_crash_strike_the_jobs_next_line() {
 }
 
 #[test]
+fn a_request_that_times_out_can_be_delivered_after_every_job_has_ended() {
+    let mut lab = billing();
+    let command = script::parse_command(&lab.script().declarations, "worker-1 continue to 4");
+    lab.run(async |runner| runner.perform(command.unwrap()).await.map(drop)).unwrap();
+    choose(&mut lab, "Hold worker-1's charge request until it times out");
+    choose(&mut lab, "Run the rest of worker-1's job");
+    choose(&mut lab, "Run the rest of worker-2's job");
+    let caption = choose(&mut lab, "Deliver worker-1's held request");
+    assert!(caption.contains("timed out") && caption.contains("arrived late"), "{caption}");
+    assert!(caption.contains("`stripe.charged` is $98"), "{caption}");
+    assert_eq!(plan(&lab, faults::list).follow_ups, []);
+}
+
+/// The explanation of each failing run in the search's own tests, and the report of each other search.
+#[test]
+fn the_modeled_reports_are_explained() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../lessons/script/tests/verdicts");
+    let mut text = String::new();
+    for path in test_support::files(folder, "txt") {
+        let source = std::fs::read_to_string(&path).unwrap();
+        let script = parse(&source).unwrap();
+        let explanation = if source.starts_with("# Broken") {
+            let log = play(script, "");
+            (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), &source));
+            caption::of_events(&log, log.names(), log.latest_step_start(log.len())..log.len())
+                .unwrap()
+        } else {
+            let progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
+            let report = report::of_search(&script, "", &Progress { n_states: 0, ..progress });
+            format!("{} {}", report.headline, report.text.trim_end_matches(" That took 0 states."))
+        };
+        text += &format!("{}\n  {explanation}\n", path.file_stem().unwrap().display());
+    }
+    golden::assert_current("src/engine/job/explanations.txt", &text);
+}
+
+#[test]
 fn a_report_says_holds_only_with_its_bounds() {
     let text = all_scenarios().next().unwrap().to_string();
     let fixed =
@@ -100,11 +140,13 @@ fn a_report_says_holds_only_with_its_bounds() {
         (Tone::Protection, "The rule holds, within these bounds.")
     );
     assert!(
-        report.text.contains("3 faults in a run: pauses and crashes. It left out lost messages"),
+        report.text.contains("3 faults in a run: pauses and crashes.")
+            && report.text.contains("left out lost or late messages"),
         "{}",
         report.text
     );
-    for status in [Status::Searching, Status::Broken, Status::Stuck, Status::Incomplete] {
+    use Status::*;
+    for status in [Searching, Broken, Stuck, Inconclusive, Incomplete] {
         progress.status = status;
         let report = report::of_search(&script, "", &progress);
         assert!(report.tone != Tone::Protection && !report.headline.contains("hold"));

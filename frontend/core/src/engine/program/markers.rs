@@ -94,14 +94,14 @@ fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> O
             requests.find(|index| at.is_some_and(|at| *index > at))
         }
         // A failed acquire is repeated. Any other failure skips to the `finally` block.
-        ReplyReceived { .. } | ReplyDropped { .. } | ReplyFailed { .. } | RequestDropped { .. } => {
-            match sent(at?) {
-                Some(Line::Acquire) => at,
-                _ => {
-                    requests.find(|index| Some(*index) > at && sent(*index) == Some(Line::Release))
-                }
-            }
-        }
+        ReplyReceived { .. }
+        | ReplyDropped { .. }
+        | ReplyFailed { .. }
+        | RequestDropped { .. }
+        | RequestHeld { is_duplicate: false, .. } => match sent(at?) {
+            Some(Line::Acquire) => at,
+            _ => requests.find(|index| Some(*index) > at && sent(*index) == Some(Line::Release)),
+        },
         // A client that pauses before its first request is about to send it.
         ClientPaused => at.or_else(|| requests.next()),
         _ => at,

@@ -7,6 +7,7 @@ use protocol::transaction::Decision;
 use super::keys::key_of;
 use super::locks::{holder, tenures};
 use super::{Cause, Link, LinkKind, LockEnd, Mishap, sender};
+use crate::playback::trip::Trip;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Code, Names, Playback, is_storage_loss};
 use crate::wording::{capitalize, decision_name, dollars, message_name, round_span};
@@ -25,8 +26,15 @@ impl Cause {
             all.push((link, clause));
         }
         // Pronouns come last, because the clause that "its" refers to may have been dropped.
-        let (mut clauses, mut subject) = (Vec::new(), None);
-        for (link, clause) in &all[all.len().saturating_sub(CLAUSES_MAX)..] {
+        let (mut clauses, mut subject) = (Vec::<String>::new(), None);
+        let shown = &all[all.len().saturating_sub(CLAUSES_MAX)..];
+        for (position, (link, clause)) in shown.iter().enumerate() {
+            if let Some(last) = clauses.last_mut()
+                && link.ends_timeout(shown[position - 1].0, log)
+            {
+                *last += " and then arrived late";
+                continue;
+            }
             let rest = subject.and_then(|name| clause.strip_prefix(&format!("{name}'s ")));
             clauses.push(rest.map_or_else(|| clause.clone(), |rest| format!("its {rest}")));
             subject = matches!(link.kind, LinkKind::Pause | LinkKind::ClockBack)
@@ -45,6 +53,13 @@ impl Cause {
 }
 
 impl Link {
+    /// Whether this is the arrival of the request that has timed out in `earlier`.
+    fn ends_timeout(&self, earlier: &Self, log: &Playback) -> bool {
+        earlier.kind == LinkKind::Network(Mishap::TimedOut)
+            && self.kind == LinkKind::Network(Mishap::Late)
+            && log.trip(earlier.index).map(Trip::key) == log.trip(self.index).map(Trip::key)
+    }
+
     fn clause(&self, log: &Playback, names: &Names) -> String {
         let event = log.at(self.index);
         let node = names.phrase(&event.node);
@@ -148,6 +163,11 @@ fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -
         (Mishap::Lost, _) => format!("{request} was lost"),
         (Mishap::Failed, _) => format!("{request} failed"),
         (Mishap::ResponseLost, _) => format!("the response to {request} was lost"),
+        (Mishap::TimedOut, _) => format!("{request} timed out"),
+        (Mishap::Late, _) if log.trip(index).is_some_and(|trip| trip.copy > 0) => {
+            "the duplicate arrived late".to_owned()
+        }
+        (Mishap::Late, _) => format!("{request} arrived late"),
         (Mishap::Duplicated, _) => format!("the network duplicated {request}"),
         (
             _,

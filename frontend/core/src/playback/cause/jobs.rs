@@ -5,7 +5,8 @@ use std::collections::HashSet;
 use protocol::ids::NodeId;
 use protocol::trace::{JobTurn, TraceEvent, TraceKind};
 
-use super::{LinkKind, Mishap, Search, sender};
+use super::{LinkKind, Mishap, Search, mishap, sender};
+use crate::playback::Code;
 use crate::playback::intervals::IntervalKind;
 
 impl Search<'_> {
@@ -28,7 +29,7 @@ impl Search<'_> {
         }
     }
 
-    /// Adds the crashes and the lost messages of the clients that run a job. Each decides what the job
+    /// Adds the crashes and the network faults of the clients that run a job. Each decides what the job
     /// does next, even if it is far from the values of a rule.
     pub(super) fn faults_of_jobs(&mut self) {
         let log = self.log;
@@ -36,18 +37,18 @@ impl Search<'_> {
         let clients = HashSet::<&NodeId>::from_iter(
             moves.filter(|it| matches!(it.kind, TraceKind::JobMoved { .. })).map(|it| &it.node),
         );
-        for index in (self.start..self.end).filter(|at| clients.contains(&log.at(*at).node)) {
-            match log.at(index).kind {
-                TraceKind::JobMoved { turn: JobTurn::Crashes, .. } => {
-                    self.add(index, LinkKind::Crash)
+        for index in self.start..self.end {
+            let (kind, trip) = (&log.at(index).kind, log.trip(index));
+            let has_job =
+                trip.and_then(|it| it.message.client()).is_some_and(|it| clients.contains(it));
+            match mishap(kind).filter(|_| has_job) {
+                _ if matches!(kind, TraceKind::JobMoved { turn: JobTurn::Crashes, .. }) => {
+                    self.add(index, LinkKind::Crash);
                 }
-                TraceKind::RequestDropped { .. } => {
-                    self.add(index, LinkKind::Network(Mishap::Lost))
-                }
-                TraceKind::ReplyDropped { .. } => {
-                    self.add(index, LinkKind::Network(Mishap::ResponseLost));
-                }
-                _ => {}
+                // Any other failure follows the event of its fault, and a job waits out a delay.
+                Some(Mishap::Failed) if Code::of(kind) != Code::Down => {}
+                Some(Mishap::Delayed) | None => {}
+                Some(mishap) => self.add(index, LinkKind::Network(mishap)),
             }
         }
     }
@@ -110,11 +111,24 @@ impl Search<'_> {
             )
         };
         let earlier = reads(&one, first);
-        let shared = reads(&other, second).into_iter().find_map(|at| {
+        let is_unchanged = |at: &usize| !self.has_written(*at, [&one, &other]);
+        let shared = reads(&other, second).into_iter().filter(is_unchanged).find_map(|at| {
             let twin = earlier.iter().find(|twin| read(log.at(**twin)) == read(log.at(at)))?;
             Some(if *twin < at { (at, one.clone()) } else { (*twin, other.clone()) })
         });
         shared.into_iter().for_each(|(at, client)| self.add(at, LinkKind::SharedRead(client)));
+    }
+
+    /// Whether either client has written a key, after the setup and before the event that reads it.
+    fn has_written(&self, index: usize, clients: [&String; 2]) -> bool {
+        let log = self.log;
+        let first_step = log.steps_before(index).first().map_or(index, |step| step.start);
+        let own = read(log.at(index)).map(|(object, key, _)| (object, key));
+        log.slice(first_step.max(self.start)..index).any(|event| {
+            matches!(&event.kind, TraceKind::WriteApplied { key, .. }
+                if own == Some((event.node.name(), key.as_str())))
+                && sender(event).is_some_and(|writer| clients.contains(&&writer))
+        })
     }
 }
 

@@ -82,7 +82,8 @@ pub(super) fn parse_client_command(
             parse_generic_request(declarations, &verb, Map::new(), tokens)?
         }
         "lock" | "unlock" => {
-            let mut fields = Map::from_iter([("value".to_owned(), format!("{client}-1").into())]);
+            let value = crate::client::nonce_of(client).to_string();
+            let mut fields = Map::from_iter([("value".to_owned(), value.into())]);
             if verb == "lock" && tokens.clone().named("ttl_ms").is_none() {
                 // Report a wrong name before a missing TTL.
                 object_of_kind(declarations, ObjectKind::Server, &mut tokens.clone())?;

@@ -212,10 +212,7 @@ fn parse_outbox_command(
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ObjectCommand> {
     let to = parse_to(declarations, tokens)?;
-    let nth = optional_number(tokens, "nth")?.unwrap_or(1);
-    if nth == 0 {
-        return Err(tokens.error("count from 1: nth=2 is the second oldest"));
-    }
+    let nth = parse_nth(tokens)?;
     let message = parse_message_type(tokens)?;
     let action = match verb {
         "deliver" => OutboxAction::Deliver,
@@ -223,4 +220,12 @@ fn parse_outbox_command(
         _ => OutboxAction::Duplicate,
     };
     Ok(ObjectCommand::Waiting { action, message, to, nth })
+}
+
+/// The position of a held message, which defaults to the oldest.
+pub(super) fn parse_nth(tokens: &mut Tokens<'_>) -> Parsed<u64> {
+    match optional_number(tokens, "nth")?.unwrap_or(1) {
+        0 => Err(tokens.error("count from 1: nth=2 is the second oldest")),
+        nth => Ok(nth),
+    }
 }

@@ -217,3 +217,37 @@ fn a_recording_still_parses_after_a_second_lease_is_added() {
     let error = record(setup, &[&work[..], &["A apply db k+=1 id=x", "+lease"]].concat());
     assert!(error.unwrap_err().contains("only one lease"));
 }
+
+/// The text of a script after the recorder has added a node to it.
+fn with_node(text: &str, node: NodeId) -> Result<String, String> {
+    let (before, driver) = (parse(text).unwrap(), SimDriver::new(1_000_000, Preset::Repaired));
+    let mut runner = Runner::new(before.clone(), before.default_variant(), Rc::new(driver));
+    block_on(runner.declare(node, RulesUpdate::default()))?;
+    let amended = crate::amend(text, &before, runner.script());
+    // A script with a lease prints that a write has no token.
+    let running = runner.script().to_string().replace(" token=none", "");
+    assert_eq!(parse(&amended).unwrap().to_string(), running);
+    Ok(amended)
+}
+
+#[test]
+fn a_new_client_gets_no_job() {
+    let text = "variant x X\nvariant y Y\nclients A B\nprovider api\n\
+        [x] job bill # mine\n  charge api\n[y] job bill\n  count api\n";
+    let amended = with_node(text, NodeId::Client("Inspector".try_into().unwrap())).unwrap();
+    assert!(amended.contains("[x] job bill for A B # mine\n"), "{amended}");
+    assert!(amended.contains("[y] job bill for A B\n"), "{amended}");
+}
+
+#[test]
+fn a_first_lease_does_not_fence_the_writes_before_it() {
+    let lease = || NodeId::Object(ObjectKind::Lease, "lock".try_into().unwrap());
+    let text = "clients A\nresource db\nstep s S\n  A write db paid=1\n    -> applied\n";
+    for text in [text, &with_node(text, lease()).unwrap()] {
+        let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
+        let reports = block_on(Runner::new(parse(text).unwrap(), "", driver).run_to_end());
+        assert!(reports.unwrap()[0].is_as_expected(), "{text}");
+    }
+    let problem = with_node("clients A\nresource db\nA write db paid=1", lease()).unwrap_err();
+    assert!(problem.contains("add it in the editor"), "{problem}");
+}

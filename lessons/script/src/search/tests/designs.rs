@@ -44,7 +44,7 @@ fn designs() -> [(&'static str, String, &'static str); 9] {
         (
             "Lock, look up, call",
             locked("count stripe; charge stripe amount=49 if count=0"),
-            "twice ok ok twice",
+            "twice twice twice twice",
         ),
         (
             "Stable key",
@@ -66,7 +66,7 @@ fn designs() -> [(&'static str, String, &'static str); 9] {
                 "{UNPAID}; read db sent; write db sent=now if=read if sent=0; read db sent; \
                  stop if now > sent+12h; charge stripe amount=49 id=invoice-7; {PAID}"
             ),
-            "ok ok ok twice",
+            "ok ok twice twice",
         ),
     ]
 }

@@ -6,17 +6,18 @@ use protocol::hash::fnv1a_32;
 use test_support::sweep;
 
 use super::*;
+use crate::JobFault;
 
-const HEADER: &str = "clients A B\nserver redis\nlease lease\nresource db\nshard sums\nprovider api\n\
+const HEADER: &str = "clients A B\nserver redis\nlease leader\nresource db cache\nshard sums\nprovider api\n\
     A write db n=0 token=none\nA apply sums n=0\n";
 const LOCKS: [(&str, &str); 5] = [
     ("", ""),
     ("lock redis ttl=30s\n", "finally unlock redis\n"),
     ("lock redis ttl=30s or stop\n", "unlock redis\n"),
-    ("acquire lease ttl=30s\n", "finally release lease or retry\n"),
-    ("acquire lease ttl=30s watchdog\n", "finally release lease\n"),
+    ("acquire leader ttl=30s\n", "finally release leader or retry\n"),
+    ("acquire leader ttl=30s watchdog\n", "finally release leader\n"),
 ];
-const LINES: [&str; 14] = [
+const LINES: [&str; 20] = [
     "stop if n>0",
     "stop if n>0",
     "write db n=n+1",
@@ -31,6 +32,18 @@ const LINES: [&str; 14] = [
     "create api amount=1\nconfirm api draft=draft",
     "sleep 20s",
     "read db n",
+    "copy = read cache m\nwrite cache m=n if=read or continue",
+    "copy = read cache m",
+    "retry if n>0",
+    "sleep 5s if n=1\nretry if n=1",
+    "count api\nstop if count>0",
+    "read db until\nretry if until>now\nwrite db until=now+40 if=read",
+];
+const FAULTS: [&str; 4] = [
+    "pause lost-message crash key-expiry",
+    "lost-message crash",
+    "pause duplicate",
+    "crash outage lost-lock",
 ];
 const RULES: [&str; 6] = [
     "api.charges <= 1",
@@ -41,8 +54,11 @@ const RULES: [&str; 6] = [
     "api.charges >= 1 if db.n > 0 at end",
 ];
 
+/// A generated job can be too large, and then its search need not take long.
+pub(super) const STATES_MAX: usize = 40_000;
+
 /// Picks a number below its argument.
-fn picker(seed: u64) -> impl FnMut(usize) -> usize {
+pub(super) fn picker(seed: u64) -> impl FnMut(usize) -> usize {
     let mut n_picks = 0_u64;
     move |n| {
         n_picks += 1;
@@ -54,28 +70,66 @@ fn generate(pick: &mut impl FnMut(usize) -> usize) -> String {
     let (lock, unlock) = LOCKS[pick(LOCKS.len())];
     let body = Vec::from_iter((0..2 + pick(3)).map(|_| LINES[pick(LINES.len())])).join("\n");
     let (rule, policy) = (RULES[pick(RULES.len())], ["", "", "on failure stop\n"][pick(3)]);
-    format!("{HEADER}rule R {rule}\njob work\n{policy}{lock}read db n\n{body}\n{unlock}")
+    let faults = FAULTS[pick(FAULTS.len())];
+    format!(
+        "{HEADER}rule R {rule}\nfaults {faults}\njob work\n{policy}{lock}read db n\n{body}\n{unlock}"
+    )
 }
 
-/// A run with at most three faults, after which both clients get the time to finish.
-fn random_steps(pick: &mut impl FnMut(usize) -> usize) -> String {
-    let (mut steps, mut n_faults) = ("step s S\n".to_owned(), 0);
-    for _ in 0..pick(16) {
-        let client = ["A", "B"][pick(2)];
-        let (cost, fault) = match pick(12) {
-            0 => (1, format!("drop reply to {client}\n")),
-            1 => (1, format!("drop request from {client}\n")),
-            2 => (1, format!("crash {client}\n")),
-            3 => (1, "pause A\npause B\nwait 30s\nresume A\nresume B\n".to_owned()),
-            4 => (2, "pause A\npause B\nwait 1d\nresume A\nresume B\n".to_owned()),
-            _ => (0, String::new()),
-        };
-        if n_faults + cost <= FAULTS_MAX {
-            n_faults += cost;
-            _ = writeln!(steps, "{fault}{client} next");
+pub(super) fn searchable(pick: &mut impl FnMut(usize) -> usize) -> String {
+    loop {
+        let text = generate(pick);
+        let script = parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+        // The rule may be about a provider that the job doesn't call.
+        if Search::new(&script, "").is_ok() {
+            return text;
         }
     }
-    steps + &"A continue\nB continue\nwait 30s\n".repeat(3)
+}
+
+/// A run with at most three of the script's faults, after which both clients get the time to finish.
+fn random_steps(text: &str, pick: &mut impl FnMut(usize) -> usize) -> String {
+    use JobFault::*;
+    let script = parse(text).unwrap();
+    let (mut steps, mut n_faults, mut held) = ("step s S\n".to_owned(), 0, Vec::new());
+    let pause = |duration: &str| format!("pause A\npause B\nwait {duration}\nresume A\nresume B\n");
+    for _ in 0..pick(16) {
+        let (client, object) = (["A", "B"][pick(2)], ["db", "api", "sums"][pick(3)]);
+        let (kinds, commands): (&[JobFault], _) = match pick(20) {
+            0 => (&[LostMessage], format!("drop reply to {client}\n")),
+            1 => (&[LostMessage], format!("drop request from {client}\n")),
+            2 | 3 => (&[LostMessage], format!("hold request from {client}\n")),
+            4 | 5 => (&[Duplicate], format!("hold duplicate from {client}\n")),
+            6 => (&[Crash], format!("crash {client}\n")),
+            7 => (&[Crash], format!("crash {client} after next\n")),
+            8 => (&[Pause], pause("30s")),
+            9 => (&[Pause, KeyExpiry], pause("1d")),
+            10 => (
+                &[LostLock],
+                "crash leader and lose storage and stay down\nrestart leader\n".into(),
+            ),
+            11 => (
+                &[Outage],
+                format!("crash {object} and stay down\nA next\nB next\nrestart {object}\n"),
+            ),
+            _ => (&[], String::new()),
+        };
+        if n_faults + kinds.len() <= FAULTS_MAX.into()
+            && kinds.iter().all(|it| script.faults.contains(it))
+        {
+            n_faults += kinds.len();
+            held.extend(commands.starts_with("hold").then_some(client));
+            _ = writeln!(steps, "{commands}{client} next");
+        }
+    }
+    for _ in 0..4 {
+        steps += "A continue\n";
+        // A client whose job had ended has sent nothing to hold.
+        let delivered = held.pop().map(|client| format!("{steps}deliver request from {client}\n"));
+        steps = delivered.filter(|steps| run(text, steps).is_ok()).unwrap_or(steps);
+        steps += "B continue\nwait 30s\n";
+    }
+    steps
 }
 
 #[test]
@@ -83,23 +137,48 @@ fn sweep_each_failing_run_replays_and_no_random_run_breaks_a_job_that_holds() {
     let (mut n_broken, mut n_holding) = (0, 0);
     for seed in sweep::cases(0..600) {
         let mut pick = picker(seed);
-        let text = loop {
-            let text = generate(&mut pick);
-            let script = parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-            // The rule may be about a provider that the job doesn't call.
-            if Search::new(&script, "").is_ok() {
-                break text;
+        let text = searchable(&mut pick);
+        match verdict_within(&text, STATES_MAX).status {
+            Status::Broken => n_broken += 1,
+            Status::Incomplete => {}
+            _ => {
+                n_holding += 1;
+                for _ in 0..10 {
+                    let steps = random_steps(&text, &mut pick);
+                    assert_eq!(
+                        broken_rules(&text, &steps),
+                        [""; 0],
+                        "seed {seed}:\n{text}\n{steps}"
+                    );
+                }
             }
-        };
-        if verdict(&text).status == Status::Broken {
-            n_broken += 1;
-            continue;
-        }
-        n_holding += 1;
-        for _ in 0..10 {
-            let steps = random_steps(&mut pick);
-            assert_eq!(broken_rules(&text, &steps), [""; 0], "seed {seed}:\n{text}\n{steps}");
         }
     }
     assert!(n_broken >= 5 && n_holding >= 5, "{n_broken} broken, {n_holding} holding");
+}
+
+#[test]
+fn sweep_forgetting_spent_requests_loses_no_result() {
+    let mut n_reduced = 0;
+    for seed in sweep::cases(2_000..2_260) {
+        let text = searchable(&mut picker(seed));
+        // This rule never breaks, so both searches visit every state.
+        let rule = "rule All db.n + cache.m + sums.n + api.charges >= 0\n";
+        let setup = "A write cache m=0 token=none\nfaults lost-message duplicate\n";
+        let text = format!("{text}finally call api charge if n<0\n{setup}");
+        let mut script = parse(&text.replace("rule R", &format!("{rule}rule R"))).unwrap();
+        script.rules.truncate(1);
+        let [all, reduced] = [false, true].map(|is_reduced| {
+            let search = Search::new(&script, "").unwrap().with_faults_max(2);
+            let mut search = Search { states_max: STATES_MAX, ..search };
+            search.system.drops_spent_requests = is_reduced;
+            let is_complete = search.advance(usize::MAX).unwrap().status != Status::Incomplete;
+            is_complete.then(|| (final_values(&search), search.states.len()))
+        });
+        if let Some((all, reduced)) = all.zip(reduced) {
+            assert_eq!(reduced.0, all.0, "seed {seed}:\n{text}");
+            n_reduced += usize::from(reduced.1 < all.1);
+        }
+    }
+    assert!(n_reduced >= 10, "{n_reduced}");
 }

@@ -57,6 +57,17 @@ pub enum TraceKind {
     RequestDuplicated {
         to: NodeId,
     },
+    /// The network holds the request, so its client times out. If it holds only a duplicate, the
+    /// client gets the original's response. `body` is the request's JSON.
+    RequestHeld {
+        to: NodeId,
+        is_duplicate: bool,
+        body: String,
+    },
+    /// The network delivers the request that it has held. No client waits for the response.
+    RequestReleased {
+        to: NodeId,
+    },
     /// The client received the response.
     ReplyReceived {
         from: NodeId,
@@ -81,8 +92,8 @@ pub enum TraceKind {
     ClientResumed {
         paused_ms: u64,
     },
-    /// The client has left a line of its job. `condition` is the one that stopped the job, as the
-    /// script has it.
+    /// The client has left a line of its job. `condition` is that of the `stop` or `retry` line
+    /// that it has taken, as the script has it.
     JobMoved {
         turn: JobTurn,
         condition: Option<String>,

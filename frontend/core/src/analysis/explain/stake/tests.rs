@@ -100,9 +100,11 @@ fn code_without_tokens_lists_no_invariant_that_compares_them() {
 
 #[test]
 fn a_total_beside_a_ledger_says_that_it_counts_accounts() {
-    for (read, expected) in [("", "Total $100"), ("A read db balance", "Accounts total $100")] {
-        let script =
-            format!("clients A\naccount alice\nresource db\nA open alice balance=100\n{read}");
+    let read = "A read db balance token=none";
+    for (read, expected) in [("", "Total $100"), (read, "Accounts total $100")] {
+        let script = format!(
+            "clients A\nlease l\naccount alice\nresource db\nA open alice balance=100\n{read}"
+        );
         let log = crate::testing::test_logs::play(script::parse(&script).unwrap(), "");
         let shown = stake(&[], &log.snapshot_at(log.len()), &[Invariant::MoneyConserved]);
         assert_eq!(shown.unwrap().1, expected);

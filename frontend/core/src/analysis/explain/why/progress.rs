@@ -48,6 +48,11 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             "the request to {} was lost. To {node}, that looks the same as a lost response.",
             history.name(to)
         ),
+        RequestHeld { to, is_duplicate: false, .. } => format!(
+            "the request to {} timed out. {} can't tell whether it has arrived, and it still can.",
+            history.name(to),
+            capitalize(&node)
+        ),
         ReplyFailed { from, .. } => match Code::of(kind) {
             Code::Unreachable => format!(
                 "a network partition separates {node} from {}, so the request failed.",

@@ -60,7 +60,10 @@ fn add_keys(script: &mut Script) {
             is_disturbed |= matches!(
                 command,
                 Command::Message(_, MessageFault::DropReply | MessageFault::DelayReply(_))
-                    | Command::Message(_, MessageFault::DelayRequest(_))
+                    | Command::Message(
+                        _,
+                        MessageFault::DelayRequest(_) | MessageFault::HoldRequest
+                    )
                     | Command::Object(_, ObjectCommand::Crash(_) | ObjectCommand::Fault(_))
             );
             continue;

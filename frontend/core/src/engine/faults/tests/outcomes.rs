@@ -59,6 +59,14 @@ pub(super) fn check(entry: &Experiment, names: &Names, log: &[TraceEvent], start
             let client = client.trim_end_matches("'s");
             in_order(events, &[(client, "request_sent"), (client, "reply_dropped")])
         }
+        ["Hold", client, _, "request", ..] => {
+            let client = client.trim_end_matches("'s");
+            in_order(events, &[(client, "request_sent"), (client, "request_held")])?;
+            ensure(in_order(events, &[(client, "reply_received")]).is_err(), "it got a response")
+        }
+        ["Deliver", client, "held", _] => {
+            in_order(events, &[(client.trim_end_matches("'s"), "request_released")])
+        }
         ["Crash", client, "in", "its", "job"] => in_order(events, &[(client, "job_moved")]),
         ["Run", "the", "rest", "of", client, "job"] => {
             in_order(events, &[(client.trim_end_matches("'s"), "request_sent")])

@@ -53,9 +53,13 @@ fn the_search_breaks_every_wrong_fix_and_no_right_one() {
 }
 
 #[test]
-fn a_deadline_and_a_look_up_fail_only_under_a_pause() {
+fn a_deadline_and_a_look_up_fail_under_a_pause_or_a_late_request() {
+    use JobFault::{Crash, KeyExpiry, Pause};
     for variant in ["expired-key-1", "expired-key-2"] {
-        assert_eq!(broken_rule(&attempts(), variant, NO_PAUSE), None, "{variant}");
+        let broken = |faults| broken_rule(&attempts(), variant, faults);
+        assert_eq!(broken(&[Crash, KeyExpiry]), None, "{variant}");
+        assert_eq!(broken(&[Pause, KeyExpiry]).as_deref(), Some(TWICE), "{variant}");
+        assert_eq!(broken(NO_PAUSE).as_deref(), Some(TWICE), "{variant}");
     }
 }
 

@@ -1,6 +1,6 @@
 //! Writes the findings, by searching each design's job and replaying each failure in the running system.
 
-use script::search::{self, FAULTS_MAX, Loss, Search, Status};
+use script::search::{self, FAULTS_MAX, Mishap, Search, Status};
 use script::sim_driver::block_on;
 use strum::IntoEnumIterator as _;
 use test_support::sweep;
@@ -22,6 +22,9 @@ fn script_text(design: Design, faults: &[Fault]) -> String {
         Fault::LostResponse => "lost-message",
         Fault::LostStorage => "lost-lock",
     });
+    // Like a Redis lock's random value, a token that only identifies the owner never repeats.
+    let is_owner_id = design.has_lock() && guard != Guard::Fencing;
+    let setup = setup + if is_owner_id { "\nrules lock notice_lost_storage=on" } else { "" };
     format!(
         "clients A B\n{setup}\nrule \"Each update lands once\" ledger.balance = 115 at end\n\
          faults {}\njob charge for A\n{charge}\njob deposit for B\n{deposit}\n",
@@ -49,7 +52,7 @@ fn counterexample(design: Design, scope: Scope) -> Option<Vec<search::Move>> {
             let client = u8::try_from(actor.index()).unwrap();
             let mut opening = vec![search::Move::Run(client, None); before];
             // A pause before the first line is only another order of lines.
-            opening.extend((before > 0).then_some(search::Move::Pause));
+            opening.extend((before > 0).then_some(search::Move::Pause(0)));
             failure(&script_text(design, &[Fault::Pause]), &opening, 0)
         }
     }
@@ -65,8 +68,9 @@ fn replay(design: Design, found: &[search::Move]) -> String {
                 let actor = CLIENTS[usize::from(client)];
                 if let Some(loss) = loss {
                     let (name, command) = match loss {
-                        Loss::Request => ("request", "drop request from"),
-                        Loss::Response => ("response", "drop reply to"),
+                        Mishap::Timeout => ("request", "drop request from"),
+                        Mishap::LostResponse => ("response", "drop reply to"),
+                        Mishap::Duplicate => panic!("no design is searched for duplicates"),
                     };
                     block_on(run.execute(format!("{command} {actor}"))).unwrap();
                     steps.push(format!("drop-{name}-{actor}"));
@@ -74,7 +78,7 @@ fn replay(design: Design, found: &[search::Move]) -> String {
                 let resume = system.conditions.is_halted(actor).then_some(Move::Recover(actor));
                 resume.into_iter().chain([Move::Run(actor)]).collect()
             }
-            search::Move::Pause => {
+            search::Move::Pause(0) => {
                 CLIENTS.into_iter().filter(|it| system.is_working(*it)).map(Move::Halt).collect()
             }
             search::Move::Wait => vec![Move::Expire],

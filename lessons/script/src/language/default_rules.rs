@@ -1,0 +1,83 @@
+//! The rules that a script's objects get without a `rules` line, where its preset would not fit.
+
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::rules::{Preset, RuleValue, RulesUpdate};
+
+use super::{ClientCommand, Command, JobFault, Line, ObjectCommand, Script};
+
+/// The rule by which a lease's tokens keep rising after it has lost its storage.
+const NOTICE_LOST_STORAGE: &str = "notice_lost_storage";
+
+fn rules(node: &NodeId, set: &[(&str, RuleValue)]) -> Line {
+    let set = set.iter().map(|(rule, value)| ((*rule).to_owned(), value.clone())).collect();
+    Line::of(Command::Object(node.clone(), ObjectCommand::Rules(RulesUpdate { preset: None, set })))
+}
+
+fn fence(node: &NodeId, is_on: bool) -> Line {
+    let guard = RuleValue::Choice(if is_on { "claimed" } else { "none" }.to_owned());
+    rules(node, &[("guard", guard), ("fence_reads", RuleValue::Switch(is_on))])
+}
+
+impl Script {
+    /// The setup, between the default rules that the script's own lines can override and those that
+    /// must wait for its opening values.
+    pub(crate) fn setup_with_default_rules(&self, variant: &str) -> Vec<Line> {
+        let (mut before, mut after) = (self.rules_without_lease(variant), Vec::new());
+        let has_job = self.has_jobs(variant);
+        for node in self.declarations.objects.iter().filter(|_| has_job) {
+            let mut commands = self.job_requests(variant).map(|it| &it.command);
+            let is_claimed = commands
+                .any(|it| matches!(it, ClientCommand::Claim { object, .. } if object == node));
+            match node.object_kind() {
+                // A resource checks fencing tokens only if a job claims it.
+                Some(ObjectKind::Resource) if !(is_claimed && self.sets_rules(variant, node)) => {
+                    before.push(fence(node, false));
+                    after.extend(is_claimed.then(|| fence(node, true)));
+                }
+                Some(ObjectKind::Shard) => {
+                    before.push(rules(node, &[("check_map_epoch", RuleValue::Switch(false))]));
+                }
+                Some(ObjectKind::Lease) if self.restarts_tokens(variant, node) => {
+                    after.push(rules(node, &[(NOTICE_LOST_STORAGE, RuleValue::Switch(false))]));
+                }
+                _ => {}
+            }
+        }
+        [before, self.setup.clone(), after].concat()
+    }
+
+    /// Without a lease, no client has a fencing token, so a fence would reject every write. A
+    /// resource then has none, unless the script sets its rules or spells out a request to it.
+    pub(crate) fn rules_without_lease(&self, variant: &str) -> Vec<Line> {
+        let is_sent_to = |node: &NodeId| {
+            self.lines_of(variant).any(|line| {
+                matches!(&line.command,
+                    Command::Client { action: ClientCommand::Send { object, .. }, .. }
+                        if object == node)
+            })
+        };
+        let applies = self.declarations.leases().next().is_none()
+            && !self.has_jobs(variant)
+            && self.preset(variant) == Preset::Repaired;
+        let is_unfenced = |node: &&NodeId| {
+            applies
+                && node.object_kind() == Some(ObjectKind::Resource)
+                && !self.sets_rules(variant, node)
+                && !is_sent_to(node)
+        };
+        self.declarations.objects.iter().filter(is_unfenced).map(|it| fence(it, false)).collect()
+    }
+
+    fn sets_rules(&self, variant: &str, node: &NodeId) -> bool {
+        self.initial_objects(variant).any(|own| own == node)
+    }
+
+    /// A real counter restarts with its storage. A preset is no decision about that, so only a line
+    /// that names the rule keeps the tokens rising.
+    fn restarts_tokens(&self, variant: &str, lease: &NodeId) -> bool {
+        let own = self.initial_rules(variant).filter(|(node, _)| *node == lease);
+        let mut named = own.flat_map(|(_, update)| &update.set);
+        self.faults.contains(&JobFault::LostLock)
+            && !named.any(|(rule, _)| rule == NOTICE_LOST_STORAGE)
+    }
+}

@@ -1,0 +1,125 @@
+//! The things that can happen in a run, and the order in which the search tries them.
+
+use super::system::{State, System};
+use crate::JobFault;
+
+/// One thing that happens. A client's number is its position among those that have a job, and an
+/// object's among those declared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Move {
+    /// The client resumes if it is paused, and runs a line.
+    Run(u8, Option<Mishap>),
+    /// The held request at this position arrives.
+    Deliver(u8),
+    /// Every client in the middle of its job pauses, except those whose bits are set.
+    Pause(u8),
+    /// Time passes until the next lock expires, or the next sleep ends.
+    Wait,
+    /// Time passes until a provider forgets a key.
+    ExpireKey,
+    /// Time passes until the deadline at this position, counted from the nearest.
+    Delay(u8),
+    /// Time passes until a watchdog's renewal, which is lost.
+    LoseRenewal {
+        /// The watchdog's position among those that are running.
+        watchdog: u8,
+        /// Whether that is the last renewal before the next [wait](Self::Wait) ends, or the first.
+        /// Losing those in between would only end the lease later in the same wait.
+        is_last: bool,
+    },
+    /// The client crashes.
+    Crash(u8),
+    /// The client runs its last line, and crashes before its job counts as done.
+    CrashAtEnd(u8),
+    /// The lock service loses its storage.
+    LoseLock(u8),
+    /// The object goes down.
+    Down(u8),
+    /// The object restarts with its data.
+    Restart(u8),
+}
+
+/// What the network does to a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mishap {
+    /// The request takes effect, but its response never arrives.
+    LostResponse,
+    /// The client times out while the request is in flight. It may arrive later, or never.
+    Timeout,
+    /// The request runs as usual, and a duplicate stays in flight.
+    Duplicate,
+}
+
+impl Move {
+    /// Whether a run without faults could not have this move, or the pause before it.
+    pub(super) fn is_fault(self) -> bool {
+        !matches!(self, Self::Run(_, None) | Self::Deliver(_) | Self::Wait | Self::Restart(_))
+    }
+}
+
+/// The moves that `make` builds from each number below `n`.
+pub(super) fn each(n: usize, make: impl Fn(u8) -> Move) -> impl Iterator<Item = Move> {
+    (0..u8::try_from(n).unwrap_or(u8::MAX)).map(make)
+}
+
+impl System<'_> {
+    /// The moves that cost no fault. The plainest story comes first: the client that ran `last` goes
+    /// on, and a paused one waits for the others.
+    pub(super) fn moves(&self, state: &State, last: Option<Move>) -> Vec<Move> {
+        let mut moves = Vec::from_iter(each(self.n_clients(), |client| Move::Run(client, None)));
+        moves.sort_by_key(|next| match (*next, last) {
+            (Move::Run(own, _), Some(Move::Run(other, _))) if own == other => 0,
+            (Move::Run(own, _), _) if !state.is_paused[usize::from(own)] => 1,
+            _ => 2,
+        });
+        moves.push(Move::Wait);
+        if state.must_wait {
+            moves.extend(self.delays(state));
+        }
+        moves.extend(each(self.network.held(state.held).len(), Move::Deliver));
+        moves.extend(self.restarts(state));
+        moves
+    }
+
+    pub(super) fn restarts(&self, state: &State) -> impl Iterator<Item = Move> + use<> {
+        let state = *state;
+        let nodes = 0..self.objects.nodes.len();
+        nodes.zip(0..).filter(move |(node, _)| state.is_down(*node)).map(|it| Move::Restart(it.1))
+    }
+
+    pub(super) fn faults(&self, state: &State) -> Vec<Move> {
+        let mut moves = Vec::new();
+        let (n_clients, n_objects) = (self.n_clients(), self.objects.nodes.len());
+        let runs = |mishap| each(n_clients, move |client| Move::Run(client, Some(mishap)));
+        let watchdogs = self.watchdogs(state);
+        for fault in self.script.searched_faults() {
+            match fault {
+                // A client gains something from being spared only if it has a lease to renew.
+                JobFault::Pause => {
+                    let renewing = watchdogs.iter().fold(0, |bits, it| bits | 1 << it.client);
+                    moves.extend((0..=renewing).filter(|it| it & !renewing == 0).map(Move::Pause));
+                }
+                JobFault::LostMessage => {
+                    moves.extend(runs(Mishap::LostResponse).chain(runs(Mishap::Timeout)));
+                    for is_last in [false, true] {
+                        let lose = |watchdog| Move::LoseRenewal { watchdog, is_last };
+                        moves.extend(each(watchdogs.len(), lose));
+                    }
+                }
+                JobFault::Crash => {
+                    moves.extend(each(n_clients, Move::Crash));
+                    moves.extend(each(n_clients, Move::CrashAtEnd));
+                }
+                JobFault::KeyExpiry => moves.push(Move::ExpireKey),
+                JobFault::LostLock => moves.extend(each(n_objects, Move::LoseLock)),
+                JobFault::Duplicate => moves.extend(runs(Mishap::Duplicate)),
+                JobFault::Outage => moves.extend(each(n_objects, Move::Down)),
+            }
+        }
+        // Within a pause, a delay is only that pause's length.
+        if !state.must_wait {
+            moves.extend(self.delays(state));
+        }
+        moves
+    }
+}
