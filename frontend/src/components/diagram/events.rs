@@ -96,7 +96,7 @@ fn item(list: List, (key, request, is_summary): (Key, Option<MessageId>, bool)) 
     let status = move || {
         let grid = grid.read();
         // A response with its own row would repeat the status.
-        let first = grid.visible().iter().find(|it| it.request == id);
+        let first = grid.visible().iter().find(|it| it.request == id && !it.is_departure);
         first.filter(|it| it.key == key && grid.has_room_for_status(it))?;
         list.lab_view?.mode.track();
         let (status, ms) = http_result(&list.lab_view?.driver()?.traffic().read(), id.as_ref()?)?;

@@ -13,7 +13,7 @@ pub struct Latest {
     pub from: NodeId,
     pub to: NodeId,
     pub operation: Verb,
-    /// The index of the request's first event.
+    /// The index of the request's first event or, if the network has held it, of its result.
     pub sent: usize,
     /// The response's outcome, or else where the request stands.
     pub status: String,
@@ -35,7 +35,7 @@ pub fn latest(log: &Playback, cursor: usize) -> Option<Latest> {
         from: message.from.clone()?,
         to: message.to.clone(),
         operation: message.operation.clone(),
-        sent: message.sent,
+        sent: trip.result.filter(|_| trip.is_abandoned).unwrap_or(message.sent),
         status,
         has_response,
     })

@@ -135,6 +135,8 @@ pub struct Entry {
     /// The label with the names of its nodes.
     pub text: String,
     pub request: Option<MessageId>,
+    /// Whether it only shows that request leaving, so that its result belongs to a later row.
+    pub is_departure: bool,
     /// Set if the row has buttons.
     pub held: Option<Held>,
     pub is_in_step: bool,
@@ -317,6 +319,7 @@ impl Grid {
             events: own.iter().flat_map(|row| &row.events).copied().collect(),
             text: rows::joined(&text, change.as_deref()),
             request: row.arrow().filter(|_| !is_summary).map(|arrow| arrow.call.id.clone()),
+            is_departure: row.arrow().is_some_and(|arrow| arrow.part == Part::Departure),
             is_in_step: snapshot.emphasis.step_start.is_some_and(|start| row.index >= start),
             is_summary,
             is_marked: own.iter().any(|row| row.has_any(&self.view.reading.marked)),

@@ -43,7 +43,10 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
             };
             let caveats = progress.caveats.iter().filter_map(|it| caveat(script, it));
             let bounds = format!("{} That took {n_states}.", bounds(script, variant, progress));
-            Report::new(tone, headline, Vec::from_iter(caveats.chain([bounds])).join(" "))
+            match Vec::from_iter(caveats).join(" ") {
+                caveats if caveats.is_empty() => Report::new(tone, headline, bounds),
+                caveats => Report { note: bounds, ..Report::new(tone, headline, caveats) },
+            }
         }
         Status::Incomplete => {
             let covered = match n_faults {

@@ -1,6 +1,6 @@
 use lessons::lesson::Lesson;
 use lessons::scenarios::all_scenarios;
-use script::search::{Progress, Search, Status};
+use script::search::{Search, Status};
 use script::{parse, with_steps};
 
 use super::*;
@@ -119,8 +119,10 @@ fn the_modeled_reports_are_explained() {
                 .unwrap()
         } else {
             let progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
-            let report = report::of_search(&script, "", &Progress { n_states: 0, ..progress });
-            format!("{} {}", report.headline, report.text.trim_end_matches(" That took 0 states."))
+            let report = report::of_search(&script, "", &progress);
+            // The bounds have their own test.
+            let caveats = report.text.split("The search tried").next().unwrap();
+            format!("{} {caveats}", report.headline).trim_end().to_owned()
         };
         text += &format!("{}\n  {explanation}\n", path.file_stem().unwrap().display());
     }
