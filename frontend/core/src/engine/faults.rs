@@ -51,10 +51,9 @@ pub fn list(lab: &Lab<'_>) -> FaultList {
 }
 
 fn new_faults(lab: &Lab<'_>, n_max: usize) -> Vec<Experiment> {
-    // The other faults run the course's clients, which would not be the user's. A job always has
-    // follow-ups, so they take no room from its faults.
+    // The other faults run the course's clients, which would not be the user's.
     if lab.has_jobs() {
-        return job::faults(lab).into_iter().take(ENTRIES_MAX).collect();
+        return job::faults(lab).into_iter().take(n_max).collect();
     }
     let mut by_kind =
         [redlock::faults, election::faults, lease::faults, commit::faults, shard::faults]

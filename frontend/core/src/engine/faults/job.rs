@@ -2,7 +2,7 @@
 
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::provider::Provider;
-use protocol::trace::JobState;
+use protocol::trace::{JobState, TraceEvent, TraceKind};
 use script::job::Interpreter;
 use script::{JobLine, JobRequest, duration_text};
 
@@ -33,10 +33,14 @@ fn long_wait_ms(lab: &Lab<'_>) -> u64 {
     locks.map(|(_, ttl_ms)| ttl_ms).max().unwrap_or(0) + MARGIN_MS
 }
 
-/// Each fault strikes a client's next line, because a response can lead it past any later one.
+/// Each fault strikes a client's next line, because a response can lead it past any later one. The
+/// list may be cut short, so the client that has acted last comes first.
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
-    let mut all = Vec::new();
-    for (interpreter, state) in running(lab) {
+    let (mut all, mut clients) = (Vec::new(), running(lab));
+    let is_move = |event: &&TraceEvent| matches!(event.kind, TraceKind::JobMoved { .. });
+    let last = lab.log.slice(0..lab.log.len()).rfind(is_move).map(|event| event.node.name());
+    clients.sort_by_key(|(it, _)| Some(it.client.as_str()) != last);
+    for (interpreter, state) in clients {
         let client = interpreter.client;
         if let Some(request) = interpreter.line(&state).and_then(JobLine::request) {
             all.push(entry(
