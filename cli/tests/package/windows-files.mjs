@@ -25,9 +25,16 @@ function openFiles(pid) {
 }
 
 /** With `ALWAYS_LOCKED`, a virus scanner never lets go of any file. */
-function rejectIfOpen(path) {
-  if (process.env.ALWAYS_LOCKED || openFiles(process.pid).some((file) => `${file}/`.startsWith(`${resolve(path)}/`))) {
-    throw Object.assign(new Error(`EBUSY: resource busy or locked, unlink '${path}'`), { code: "EBUSY", path });
+const isOpen = (path) =>
+  process.env.ALWAYS_LOCKED || openFiles(process.pid).some((file) => `${file}/`.startsWith(`${resolve(path)}/`));
+
+/** Retries with linear backoff, as `rmSync` does. A killed process takes a moment to close its files. */
+function rejectIfOpen(path, { maxRetries = 0, retryDelay = 100 } = {}) {
+  for (let retry = 1; isOpen(path); retry++) {
+    if (retry > maxRetries) {
+      throw Object.assign(new Error(`EBUSY: resource busy or locked, unlink '${path}'`), { code: "EBUSY", path });
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retry * retryDelay);
   }
 }
 
@@ -36,7 +43,7 @@ fs.unlinkSync = (path) => {
   unlinkSync(path);
 };
 fs.rmSync = (path, options) => {
-  rejectIfOpen(path);
+  rejectIfOpen(path, options);
   rmSync(path, options);
 };
 // https://github.com/nodejs/node/issues/61878
