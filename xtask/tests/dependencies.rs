@@ -92,6 +92,14 @@ fn script_adds_only_strsim_and_tables_to_protocol() {
 }
 
 #[test]
+fn the_interpreter_needs_no_parser() {
+    let found = tree(&["--package=function", "--no-default-features", "--edges=normal"], "{p}");
+    let allowed = [&["function"], SERDE, STRUM].concat();
+    let is_allowed = |line: &String| line.split(' ').next().is_some_and(|it| allowed.contains(&it));
+    assert!(found.iter().all(is_allowed), "{found:?}");
+}
+
+#[test]
 fn lessons_adds_no_dependencies_to_script() {
     check(
         "lessons",

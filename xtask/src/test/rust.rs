@@ -43,6 +43,9 @@ const HEAVY: Selection = Selection {
     packages: &["fencepost-worker", "frontend", "model-checker"],
 };
 
+/// Apart from the others, because the parser's features would make cargo compile them all again.
+const COMPILER: Selection = Selection { profile: "--profile=dev", packages: &["function"] };
+
 /// Joins [`HEAVY`] in the extended tier, and [`LIGHT`] for a quick run on the development build.
 const CORE: &str = "frontend-core";
 
@@ -56,7 +59,7 @@ const OPTIMIZED_CORE: [&str; 2] = [
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 4] = ["course", "reference", "scripts", "simulation"];
 
-/// The crates to search for documentation examples.
+/// The crates to search for documentation examples. Those of [`COMPILER`] run with its tests.
 const CRATES: &[&str] = &[
     "frontend",
     "frontend/core",
@@ -97,6 +100,7 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     }
     if is_extended {
         report += run(context, "front end and Worker tests", &mut heavy_unit_tests(context))?;
+        report += run(context, "compiler tests", &mut COMPILER.command(context, &[]))?;
         // These wait for PostgreSQL with a timeout, so they must not be starved.
         let normal = Context { priority: Priority::Normal, ..*context };
         let mut command = LIGHT.command(&normal, &["stores"]);
@@ -244,8 +248,10 @@ mod tests {
         let metadata = cargo_output(Command::new(env!("CARGO")).args(args));
         let metadata: serde_json::Value = serde_json::from_str(&metadata).unwrap();
         // The `examples` stage tests the reference Worker, on workerd.
-        let packages = [LIGHT.packages, HEAVY.packages, &[CORE, "coordination"]].concat();
-        let tests = [&UNIT_TESTS[..], &["dependencies", "golden", "model", "stores"]].concat();
+        let packages =
+            [LIGHT.packages, HEAVY.packages, COMPILER.packages, &[CORE, "coordination"]].concat();
+        let tests =
+            [&UNIT_TESTS[..], &["dependencies", "golden", "model", "node", "stores"]].concat();
         for package in metadata["packages"].as_array().unwrap() {
             assert!(packages.iter().any(|name| package["name"] == *name), "{}", package["name"]);
             let targets = package["targets"].as_array().unwrap();

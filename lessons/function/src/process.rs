@@ -1,0 +1,315 @@
+//! Runs one function from request to request.
+//!
+//! Invariant: between two runs, a process stands at a request or a sleep with its arguments on the
+//! stack, or has ended. So running it again gives the same stop, and a pause or a crash can only
+//! fall between two requests.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::calls::Call;
+use crate::operators::{self, expected};
+use crate::program::Instruction;
+use crate::{Error, FunctionId, Program, Span, Value};
+
+/// The most instructions between two requests.
+const INSTRUCTIONS_MAX: usize = 100_000;
+
+/// What a function can learn without a request. Each method returns `None` where that makes no sense.
+pub trait Host {
+    /// `Date.now()`, for a client.
+    fn now_ms(&self) -> Option<i64> {
+        None
+    }
+
+    /// `crypto.randomUUID()`, for a client.
+    fn random_id(&mut self) -> Option<Arc<str>> {
+        None
+    }
+
+    /// What the object at this position has stored, for a rule.
+    fn stored(&self, _object: usize, _field: &str) -> Option<Value> {
+        None
+    }
+}
+
+/// A host that provides nothing.
+#[derive(Clone, Copy, Debug)]
+pub struct NoHost;
+
+impl Host for NoHost {}
+
+/// An awaited call.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// The object's position in the model.
+    pub object: usize,
+    /// What is called.
+    pub call: &'static Call,
+    /// The arguments, as many as the code has passed.
+    pub arguments: Vec<Value>,
+}
+
+/// Where a process has stopped.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Stop {
+    /// It waits to be [resumed](Process::resume) with a response.
+    Request(Request),
+    /// It waits to be resumed after this many ms.
+    Sleep(u64),
+    /// Its function has returned.
+    Returned(Value),
+    /// Its function has not caught this.
+    Threw(Value),
+    /// An `assert` with this message has failed. No `catch` or `finally` runs.
+    AssertionFailed(String),
+}
+
+/// The state of a function's run. Equal processes behave alike.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Process {
+    frames: Vec<Frame>,
+    /// Each frame's variables, and then its operands.
+    stack: Vec<Value>,
+    handlers: Vec<Handler>,
+    /// The number of values that the current request or sleep has on the stack.
+    n_operands: usize,
+    /// Whether an error has left the outermost function. The result is then the only value.
+    has_thrown: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Frame {
+    function: FunctionId,
+    /// The address of the next instruction.
+    next: usize,
+    /// The position of its first variable on the stack.
+    base: usize,
+}
+
+/// An open `try`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Handler {
+    n_frames: usize,
+    n_values: usize,
+    address: usize,
+}
+
+impl Process {
+    /// A process that is about to run `function` without arguments.
+    pub fn start(program: &Program, function: FunctionId) -> Self {
+        let (frames, stack, handlers, n_operands, has_thrown) = Default::default();
+        let mut process = Self { frames, stack, handlers, n_operands, has_thrown };
+        process.call(program, function, 0);
+        process
+    }
+
+    /// The code that runs next, after each call that has led to it. Empty once the process has ended.
+    pub fn trace(&self, program: &Program) -> Vec<Span> {
+        let span = |(depth, frame): (usize, &Frame)| {
+            let is_caller = depth + 1 < self.frames.len();
+            program.functions[frame.function].code[frame.next - usize::from(is_caller)].1
+        };
+        self.frames.iter().enumerate().map(span).collect()
+    }
+
+    /// Runs up to the next request or sleep, or to the end.
+    ///
+    /// # Errors
+    /// Fails where JavaScript would convert a value, round a number or throw a `TypeError`, and in a
+    /// loop without a request. The process is then of no further use.
+    pub fn run(&mut self, program: &Program, host: &mut impl Host) -> Result<Stop, Error> {
+        let mut last_jump = Span::default();
+        for _ in 0..INSTRUCTIONS_MAX {
+            let Some(frame) = self.frames.last_mut() else {
+                let result = self.stack[0].clone();
+                return Ok(if self.has_thrown {
+                    Stop::Threw(result)
+                } else {
+                    Stop::Returned(result)
+                });
+            };
+            let (instruction, span) = &program.functions[frame.function].code[frame.next];
+            if matches!(instruction, Instruction::Jump(address) if *address <= frame.next)
+                || matches!(instruction, Instruction::Call(..)) && last_jump == Span::default()
+            {
+                last_jump = *span;
+            }
+            frame.next += 1;
+            let stop = self.execute(program, instruction, host);
+            if let Some(stop) = stop.map_err(|message| Error { span: *span, message })? {
+                self.frame().next -= 1;
+                return Ok(stop);
+            }
+        }
+        let message = "this runs on without a request: await a request or `sleep` in it, or end it";
+        Err(Error { span: last_jump, message: message.to_owned() })
+    }
+
+    /// Ends the wait at which [`Self::run`] has stopped, with its result or with an error to throw.
+    ///
+    /// # Panics
+    /// If the process is not waiting.
+    pub fn resume(&mut self, result: Result<Value, Value>) {
+        assert!(self.n_operands > 0, "only a process that waits can be resumed");
+        self.stack.truncate(self.stack.len() - std::mem::take(&mut self.n_operands));
+        self.frame().next += 1;
+        match result {
+            Ok(value) => self.stack.push(value),
+            Err(error) => self.throw(error),
+        }
+    }
+
+    fn execute(
+        &mut self,
+        program: &Program,
+        instruction: &Instruction,
+        host: &mut impl Host,
+    ) -> Result<Option<Stop>, String> {
+        let base = self.frame().base;
+        let result = match instruction {
+            Instruction::Push(value) => value.clone(),
+            Instruction::Duplicate => self.operands(1)[0].clone(),
+            Instruction::Constant(position) => (program.constants.get(*position).cloned())
+                .ok_or("this constant has no value yet: declare it further up")?,
+            Instruction::Load(slot) => self.stack[base + slot].clone(),
+            Instruction::Unary(operator) => operator.apply(self.pop())?,
+            Instruction::Binary(operator) => {
+                let right = self.pop();
+                operator.apply(self.pop(), right)?
+            }
+            Instruction::Field(name) => match self.pop() {
+                Value::Object(kind, object) => host.stored(object, name).ok_or_else(|| {
+                    let noun = kind.noun();
+                    format!(
+                        "{noun} stores no `{name}`, or this is not a rule: await a request instead"
+                    )
+                })?,
+                value => operators::field(&value, name)?,
+            },
+            Instruction::WithField(name) => {
+                let field = Value::record([(&**name, self.pop())]);
+                operators::Binary::SpreadFields.apply(self.pop(), field)?
+            }
+            Instruction::Now => Value::Number(host.now_ms().ok_or("only a client has a clock")?),
+            Instruction::RandomId => {
+                Value::String(host.random_id().ok_or("only a client can make a random ID")?)
+            }
+            Instruction::Receiver(_)
+            | Instruction::Request(..)
+            | Instruction::Sleep
+            | Instruction::Assert => return self.stop_at(instruction),
+            _ => {
+                self.transfer(program, instruction);
+                return Ok(None);
+            }
+        };
+        self.stack.push(result);
+        Ok(None)
+    }
+
+    /// Executes an instruction that has no result, and can't fail.
+    fn transfer(&mut self, program: &Program, instruction: &Instruction) {
+        let Frame { base, next, .. } = *self.frame();
+        match *instruction {
+            Instruction::Pop => _ = self.pop(),
+            Instruction::Store(slot) => self.stack[base + slot] = self.pop(),
+            Instruction::Jump(address) => self.frame().next = address,
+            Instruction::JumpUnless(address) => {
+                self.frame().next = if self.pop().is_truthy() { next } else { address };
+            }
+            Instruction::Call(function, n_arguments) => self.call(program, function, n_arguments),
+            Instruction::Return => {
+                let result = self.pop();
+                self.frames.pop();
+                self.stack.truncate(base);
+                self.stack.push(result);
+            }
+            Instruction::Throw => {
+                let error = self.pop();
+                self.throw(error);
+            }
+            Instruction::Try(address) => {
+                let (n_frames, n_values) = (self.frames.len(), self.stack.len());
+                self.handlers.push(Handler { n_frames, n_values, address });
+            }
+            Instruction::EndTry => _ = self.handlers.pop(),
+            Instruction::Finally { address, slot } => {
+                self.stack[base + slot] = Value::Number(next as i64);
+                self.frame().next = address;
+            }
+            Instruction::EndFinally(slot) => match std::mem::take(&mut self.stack[base + slot]) {
+                Value::Number(address) => self.frame().next = address as usize,
+                other => unreachable!("{other:?} is not an address"),
+            },
+            _ => unreachable!("{instruction:?} has a result"),
+        }
+    }
+
+    /// Executes an instruction at which the process may stop. Its operands then stay on the stack.
+    fn stop_at(&mut self, instruction: &Instruction) -> Result<Option<Stop>, String> {
+        let (n_operands, stop) = match instruction {
+            Instruction::Receiver(name) => {
+                return call_of(&self.operands(1)[0], name).map(|_| None);
+            }
+            Instruction::Request(name, n_arguments) => {
+                let (receiver, arguments) = self.operands(n_arguments + 1).split_at(1);
+                let (object, call) = call_of(&receiver[0], name)?;
+                call.check_arity(*n_arguments)?;
+                let request = Request { object, call, arguments: arguments.to_vec() };
+                (n_arguments + 1, Stop::Request(request))
+            }
+            Instruction::Sleep => match &self.operands(1)[0] {
+                Value::Number(ms @ 0..) => (1, Stop::Sleep(ms.unsigned_abs())),
+                Value::Number(_) => return Err("a sleep can't be negative".to_owned()),
+                other => return Err(expected("a number of milliseconds", other)),
+            },
+            _ if self.operands(2)[0].is_truthy() => {
+                self.stack.truncate(self.stack.len() - 2);
+                self.stack.push(Value::Undefined);
+                return Ok(None);
+            }
+            _ => (0, Stop::AssertionFailed(self.operands(2)[1].text()?)),
+        };
+        self.n_operands = n_operands;
+        Ok(Some(stop))
+    }
+
+    fn call(&mut self, program: &Program, function: FunctionId, n_arguments: usize) {
+        let base = self.stack.len() - n_arguments;
+        self.stack.resize(base + program.functions[function].n_slots, Value::Undefined);
+        self.frames.push(Frame { function, next: 0, base });
+    }
+
+    fn throw(&mut self, error: Value) {
+        let handler = self.handlers.pop();
+        self.frames.truncate(handler.map_or(0, |it| it.n_frames));
+        self.stack.truncate(handler.map_or(0, |it| it.n_values));
+        self.stack.push(error);
+        match handler {
+            Some(handler) => self.frame().next = handler.address,
+            None => self.has_thrown = true,
+        }
+    }
+
+    fn frame(&mut self) -> &mut Frame {
+        self.frames.last_mut().expect("a running function")
+    }
+
+    fn operands(&self, n: usize) -> &[Value] {
+        &self.stack[self.stack.len() - n..]
+    }
+
+    fn pop(&mut self) -> Value {
+        self.stack.pop().expect("an operand")
+    }
+}
+
+/// The object's position, and its call with this name.
+fn call_of(receiver: &Value, name: &str) -> Result<(usize, &'static Call), String> {
+    match receiver {
+        Value::Object(kind, object) => Ok((*object, kind.call(name)?)),
+        other => Err(format!("`{name}` is a request to an object, but this is {}", other.noun())),
+    }
+}

@@ -1,0 +1,87 @@
+//! Prints `fencepost.d.ts` from the [table of calls](crate::calls), so that any editor completes a model.
+
+use std::fmt::Write as _;
+
+use strum::VariantArray as _;
+
+use crate::calls::{Call, Helper, Kind, UNITS};
+
+/// The types that the table's signatures name.
+const TYPES: &str = r#"  /** What a column can hold. */
+  export type Column = number | string | boolean | null;
+
+  /** What a request throws. Its `code` is `timeout` if the outcome is unknown, or else says why it was rejected. */
+  export interface RequestError extends Error {
+    readonly code: string;
+  }
+
+  export interface UpdateOptions<Columns> {
+    /** Throws, and changes nothing, unless the row has these values. */
+    where?: Partial<Columns>;
+    /** Throws, and changes nothing, unless this fencing token has the row's claim. */
+    token?: number;
+    /** An idempotency key. */
+    key?: string;
+  }
+
+  export interface Draft {
+    readonly status: "requires_confirmation" | "processing" | "succeeded";
+  }
+
+  export interface RuleOptions {
+    /** The rule applies only while this is true. */
+    when?: () => boolean;
+    /** The rule is checked only once every client has ended or is idle. */
+    atEnd?: boolean;
+  }
+"#;
+
+/// The text of `fencepost.d.ts`.
+pub fn typings() -> String {
+    let mut text = format!(
+        "// Generated from the table of calls.\n\ndeclare module \"fencepost\" {{\n{TYPES}"
+    );
+    for kind in Kind::VARIANTS {
+        text += &object(*kind);
+    }
+    for helper in Helper::VARIANTS {
+        let Call { name, parameters, returns, description } = helper.signature();
+        let parameters = parameters.join(", ");
+        _ = writeln!(
+            text,
+            "\n  /** {description} */\n  export function {name}({parameters}): {returns};"
+        );
+    }
+    for (name, ms) in UNITS {
+        _ = writeln!(text, "\n  /** {ms} milliseconds. */\n  export const {name}: number;");
+    }
+    text + "}\n"
+}
+
+/// A kind's interface, and the function that declares an object of that kind.
+fn object(kind: Kind) -> String {
+    let function: &str = kind.into();
+    // A rule reads an object's stored values as its fields.
+    let (interface, generics, fields) = match kind {
+        Kind::Row => (
+            "Row<Columns>".to_owned(),
+            "<Columns extends Record<string, Column>>",
+            " & Readonly<Columns>",
+        ),
+        Kind::Counter => (format!("{kind:?}"), "", " & { readonly value: number }"),
+        Kind::Provider => (format!("{kind:?}"), "", " & Readonly<Record<string, number>>"),
+        Kind::Lease | Kind::LockServer => (format!("{kind:?}"), "", ""),
+    };
+    let mut text = format!("\n  export interface {interface} {{\n");
+    for Call { name, parameters, returns, description } in kind.calls() {
+        let parameters = parameters.join(", ");
+        _ = writeln!(
+            text,
+            "    /** {description} */\n    {name}({parameters}): Promise<{returns}>;"
+        );
+    }
+    let (description, parameters) = (kind.description(), kind.parameters().join(", "));
+    text + &format!(
+        "  }}\n\n  /** {description} */\n  export function {function}{generics}({parameters}): {interface}{fields};\n"
+    )
+}
