@@ -103,7 +103,8 @@ test("a run's record serves a link, Undo, a reload and a script, and its next mo
     assert.match(await system.badge.innerText(), /SIMULATED/);
     await page.getByRole("link", { name: "Edit as script" }).click();
     assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
-    await page.getByRole("link", { name: "Running system" }).click();
+    // The link reloads the page. Until then, the script's own report has the same words.
+    await Promise.all([page.waitForEvent("load"), page.getByRole("link", { name: "Running system" }).click()]);
     await system.says("is lost");
     await goBackAndReload(page);
     assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
