@@ -191,7 +191,7 @@ impl Turn<'_> {
         let is_new = run.log.violations().len() > self.before.n_violations;
         let is_red = self.screen.snapshot.emphasis.has_harm() || !self.screen.violated.is_empty();
         self.require(is_new || !is_red, "an earlier violation looks new");
-        let may_be_rejected = ["stale token", "Lose a", "Resume", "Try to", "votes no"];
+        let may_be_rejected = ["stale token", "Lose a", "Resume", "Try to", "votes no", "Deliver"];
         // A job runs "until it is done, or has to wait for a lock".
         let last = self.world.log().iter().rfind(|event| event.node.object_kind().is_some());
         let waits_for_lock = title.starts_with("Run the rest")
