@@ -114,6 +114,7 @@ test("a request that timed out stays in flight across a reload, and charges twic
     await diagram.getByText("times out, still in flight").first().waitFor();
     await press(/^Run the rest of worker's job/);
     await page.getByRole("button", { name: "Step worker: done" }).waitFor();
+    await page.waitForURL(/step=3/);
     await page.reload();
     await page.getByRole("tab", { name: "Faults" }).click();
     await press(/^Deliver worker's held request/);
