@@ -246,7 +246,21 @@ fn resource_detail(
         FenceReply::Duplicate { .. } => {
             "This write was already stored. Use a new `write_id` for a new write.".to_owned()
         }
-        FenceReply::Claimed { .. } | FenceReply::Applied { .. } | FenceReply::Value { .. } => {
+        FenceReply::Unmatched => {
+            "Nothing was changed: a filter is false. If an earlier attempt got no response, it may \
+             have changed the row. Select the row to see its values."
+                .to_owned()
+        }
+        FenceReply::NotFound => "Nothing was changed: the row does not exist.".to_owned(),
+        FenceReply::Exists => {
+            "Nothing was changed: the row already exists. Select it to see its values.".to_owned()
+        }
+        FenceReply::Invalid { reason } => format!("Nothing was changed: {reason}."),
+        FenceReply::Claimed { .. }
+        | FenceReply::Applied { .. }
+        | FenceReply::Value { .. }
+        | FenceReply::Selected { .. }
+        | FenceReply::Modified { .. } => {
             return None;
         }
     })
@@ -433,7 +447,18 @@ fn provider_detail(reply: &ProviderReply) -> Option<String> {
                 "Nothing happened: a provider stores at most {max} {limit}. Use another provider."
             )
         }
+        ProviderReply::Processing => {
+            "The effect has not happened yet, and can still fail. Retrieve the draft until its \
+             `status` is no longer `processing`."
+                .to_owned()
+        }
+        ProviderReply::InProgress => {
+            "Nothing happened: the draft is processing an earlier confirmation. Retrieve the draft \
+             until its `status` is no longer `processing`."
+                .to_owned()
+        }
         ProviderReply::Applied { .. }
+        | ProviderReply::Retrieved { .. }
         | ProviderReply::Duplicate { .. }
         | ProviderReply::Created { .. }
         | ProviderReply::Counted { .. } => return None,

@@ -26,6 +26,7 @@ mod operation;
 pub mod outside;
 mod record;
 mod request;
+mod row;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -34,6 +35,10 @@ pub use operation::WriteOperation;
 pub use outside::Store;
 pub use record::{FenceRecord, Mark, RememberedWrite, Stored};
 pub use request::{Claim, FenceInput, FenceReply, FirstWrite, Read, Write};
+pub use row::{
+    COLUMNS_MAX, Change, Column, Columns, Filter, Modify, RowStatement, Select, TEXT_BYTES_MAX,
+    row_text,
+};
 
 /// The maximum number of keys per resource. Writes to further keys are rejected.
 pub const KEYS_MAX: usize = 64;
@@ -200,6 +205,8 @@ impl Machine for FencedResource {
             FenceInput::StorePayload(write) if self.exceeds_key_limit(&write.key) => Some(FULL),
             FenceInput::StorePayload(write) => Some(self.store(write, &mut events)),
             FenceInput::Read(read) => Some(self.read(read, &mut events)),
+            FenceInput::Select(select) => Some(self.select(select, &mut events)),
+            FenceInput::Modify(modify) => Some(self.modify(modify, &mut events)),
             FenceInput::Tick => None,
         };
         if self.record != before {

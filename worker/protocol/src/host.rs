@@ -278,6 +278,8 @@ impl<M: ObjectType> Host<M> {
                 Effect::Reply(reply) => turn.reply = Some(reply),
                 Effect::Log(kind, decision) => {
                     self.detect_crash_point(&kind, turn);
+                    // A provider has no alarm, so an unrelated request may find a settlement due.
+                    let request = request.filter(|_| !kind.is_settlement());
                     self.push(now_ms, request, kind, decision, turn);
                 }
                 Effect::Defer(input) => turn.deferred = Some((STORE_DELAY_MS, input)),

@@ -9,7 +9,10 @@ use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,
     name_error,
 };
-use crate::fence::{Claim, FenceInput, FenceReply, FencedResource, Read, Write};
+use crate::fence::{
+    Claim, FenceInput, FenceReply, FencedResource, Modify, Read, RowStatement, Select, Write,
+    row_text,
+};
 use crate::ids::{Amount, FencingToken, Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::lease::{
     Acquire, ForceRelease, LeaseAuthority, LeaseInput, LeaseReply, Leave, Release, Renew,
@@ -17,7 +20,7 @@ use crate::lease::{
 use crate::machine::Machine;
 use crate::provider::{
     ConfirmDraft, CountEffects, CreateDraft, Provider, ProviderCall, ProviderInput, ProviderReply,
-    effect_text,
+    RetrieveDraft, effect_text,
 };
 use crate::rules::{BadRule, Preset, RuleValue, Rules, RulesUpdate};
 use crate::server::{Lock, LockServer, ServerInput, Unlock};
@@ -204,6 +207,8 @@ objects! {
         Claim(Claim) = "claim" => FenceInput::Claim,
         Write(Write) = "write" => FenceInput::Write,
         Read(Read) = "read" => FenceInput::Read,
+        Select(Select) = "select" => FenceInput::Select,
+        Modify(Modify) = "modify" => FenceInput::Modify,
     }
     Shard: ShardCoordinator {
         Apply(Apply) = "apply" => ShardInput::Apply,
@@ -240,6 +245,7 @@ objects! {
         Call(ProviderCall) = "call" => ProviderInput::Call,
         CreateDraft(CreateDraft) = "create" => ProviderInput::Create,
         ConfirmDraft(ConfirmDraft) = "confirm" => ProviderInput::Confirm,
+        RetrieveDraft(RetrieveDraft) = "retrieve" => ProviderInput::Retrieve,
         CountEffects(CountEffects) = "count" => ProviderInput::Count,
     }
 }
@@ -372,12 +378,17 @@ impl Request {
             Self::Run(Run { three_phase: true, acceptors: Some(_), .. }) => {
                 "`three_phase` and `acceptors` select different protocols: remove one of them"
             }
-            Self::Read(Read { token: Some(_), lease: None, .. }) => {
+            Self::Read(Read { token: Some(_), lease: None, .. })
+            | Self::Select(Select { token: Some(_), lease: None })
+            | Self::Modify(Modify { token: Some(_), lease: None, .. }) => {
                 "`token` needs `lease`: name the lease that issued the token"
             }
-            Self::Read(Read { lease: Some(_), token: None, .. }) => {
+            Self::Read(Read { lease: Some(_), token: None, .. })
+            | Self::Select(Select { lease: Some(_), token: None })
+            | Self::Modify(Modify { lease: Some(_), token: None, .. }) => {
                 "`lease` needs `token`: add the fencing token of your grant"
             }
+            Self::Modify(modify) => return modify.problem(),
             _ => return None,
         };
         Some(problem.to_owned())
@@ -390,6 +401,8 @@ impl Request {
             | Self::ClaimAccount(Claim { lease, token, .. })
             | Self::Write(Write { lease, token, .. })
             | Self::Read(Read { lease: Some(lease), token: Some(token), .. })
+            | Self::Select(Select { lease: Some(lease), token: Some(token) })
+            | Self::Modify(Modify { lease: Some(lease), token: Some(token), .. })
             | Self::Run(Run { lease: Some(lease), token: Some(token), .. }) => {
                 Some((lease, *token))
             }
@@ -402,7 +415,9 @@ impl Request {
         match self {
             Self::Claim(claim) | Self::ClaimAccount(claim) => vec![&claim.lease],
             Self::Write(write) => vec![&write.lease],
-            Self::Read(read) => read.lease.iter().collect(),
+            Self::Read(Read { lease, .. })
+            | Self::Select(Select { lease, .. })
+            | Self::Modify(Modify { lease, .. }) => lease.iter().collect(),
             Self::Run(run) => {
                 let accounts = run.legs.as_slice().iter().map(|leg| &leg.account);
                 let acceptors = run.acceptors.as_ref().map_or(&[][..], Acceptors::as_slice);
@@ -460,6 +475,10 @@ impl Request {
             Self::Read(Read { token, key, .. }) => {
                 RequestParams { token: *token, key: Some(key.clone()), ..empty }
             }
+            Self::Select(select) => RequestParams { token: select.token, ..empty },
+            Self::Modify(Modify { change, token, .. }) => {
+                RequestParams { token: *token, change: Some(change.clone()), ..empty }
+            }
             Self::Lock(lock) => RequestParams { lock_value: Some(lock.value.clone()), ..empty },
             Self::Apply(apply) => {
                 RequestParams { op: Some(apply.op.clone()), id: apply.op_id.clone(), ..empty }
@@ -476,8 +495,9 @@ impl Request {
                 value: amount.map(Amount::get),
                 ..empty
             },
-            Self::ConfirmDraft(confirm) => {
-                RequestParams { draft: Some(confirm.draft.get()), ..empty }
+            Self::ConfirmDraft(ConfirmDraft { draft, .. })
+            | Self::RetrieveDraft(RetrieveDraft { draft }) => {
+                RequestParams { draft: Some(draft.get()), ..empty }
             }
             Self::CountEffects(count) => {
                 RequestParams { action: Some(count.action.clone()), ..empty }
@@ -504,6 +524,8 @@ impl Request {
                 Some(token) => format!("read {} · token {token}", read.key),
                 None => format!("read {}", read.key),
             },
+            Self::Select(select) => RowStatement::from(select.clone()).to_string(),
+            Self::Modify(modify) => RowStatement::from(modify.clone()).to_string(),
             Self::Apply(apply) => apply.op.summary(),
             Self::Work(Work { n, each_ms, .. }) => {
                 format!("{n} operations of {each_ms} ms")
@@ -546,6 +568,7 @@ impl Request {
                 format!("create draft: {}", effect_text(action, amount.map(Amount::get)))
             }
             Self::ConfirmDraft(confirm) => format!("confirm draft {}", confirm.draft),
+            Self::RetrieveDraft(retrieve) => format!("retrieve draft {}", retrieve.draft),
             Self::CountEffects(count) => format!("count {}", count.action),
         }
     }
@@ -604,6 +627,10 @@ impl Reply {
             Self::Resource(FenceReply::Value { value, .. }) => {
                 value.map_or("no value yet".to_owned(), |value| format!("value {value}"))
             }
+            Self::Resource(FenceReply::Selected { columns }) => row_text(columns.as_ref()),
+            Self::Resource(FenceReply::Modified { columns }) => {
+                format!("modified · {}", row_text(columns.as_ref()))
+            }
             Self::Shard(ShardReply::Applied { seq, .. } | ShardReply::Duplicate { seq, .. }) => {
                 format!("{} · seq {seq}", self.outcome())
             }
@@ -643,6 +670,9 @@ impl Reply {
             }
             Self::Provider(ProviderReply::Created { draft }) => format!("created · draft {draft}"),
             Self::Provider(ProviderReply::Counted { count }) => format!("counted · {count}"),
+            Self::Provider(ProviderReply::Retrieved { status }) => {
+                format!("retrieved · {}", status.as_str())
+            }
             Self::Provider(ProviderReply::Unknown) => "unknown draft".to_owned(),
             _ => self.outcome().replace('_', " "),
         }

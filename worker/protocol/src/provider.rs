@@ -15,13 +15,16 @@ use crate::trace::{DecidedBy, TraceKind, Verb, decided};
 
 mod record;
 mod request;
+mod settlement;
 #[cfg(test)]
 mod tests;
 
-pub use record::{ActionTotal, Draft, ProviderRecord, RememberedKey};
+pub use record::{ActionTotal, Draft, DraftStatus, ProviderRecord, RememberedKey};
 pub use request::{
     ConfirmDraft, CountEffects, CreateDraft, ProviderCall, ProviderInput, ProviderReply,
+    RetrieveDraft,
 };
+pub use settlement::{PROCESSING_MS, PendingSettlement, Settlement};
 
 /// How long a provider remembers an idempotency key, from its first use: 24 hours.
 pub const KEY_TTL_MS: u64 = 86_400_000;
@@ -87,7 +90,8 @@ impl Machine for Provider {
     type Reply = ProviderReply;
 
     const KIND: ObjectKind = ObjectKind::Provider;
-    // An alarm would wake an abandoned lab a day later. On real time, the next request expires keys.
+    // An alarm would wake an abandoned lab a day later. On real time, the next request expires keys
+    // and settles drafts.
     const HAS_ALARM: bool = false;
 
     fn restore(record: Option<ProviderRecord>, _: ProviderRules) -> Self {
@@ -111,10 +115,12 @@ impl Machine for Provider {
     fn step(&mut self, now_ms: u64, input: ProviderInput, effects: &mut Effects<Self>) {
         let (before, first) = (self.record.clone(), effects.len());
         self.forget_keys(now_ms, effects);
+        self.settle(now_ms, effects);
         match input {
             ProviderInput::Call(call) => self.call(now_ms, call, effects),
             ProviderInput::Create(create) => self.create(create, effects),
-            ProviderInput::Confirm(confirm) => self.confirm(confirm.draft.get(), effects),
+            ProviderInput::Confirm(confirm) => self.confirm(now_ms, &confirm, effects),
+            ProviderInput::Retrieve(retrieve) => self.retrieve(retrieve.draft.get(), effects),
             ProviderInput::Count(CountEffects { action }) => {
                 let count = self.record.count(action.as_str());
                 let counted = TraceKind::EffectsCounted { action, count };
@@ -129,7 +135,7 @@ impl Machine for Provider {
     }
 
     fn next_deadline(&self) -> Option<u64> {
-        self.record.next_expiry_ms()
+        self.record.next_expiry_ms().into_iter().chain(self.record.next_settlement_ms()).min()
     }
 }
 
@@ -181,28 +187,49 @@ impl Provider {
             let event = rejection(Verb::Create, &reply, Some(action), amount, None, None);
             return respond(reply, event, decided!("once_per_draft"), effects);
         }
-        self.record.drafts.push(Draft { action: action.clone(), amount, count: None });
+        self.record.drafts.push(Draft {
+            action: action.clone(),
+            amount,
+            count: None,
+            processing: None,
+        });
         let draft = self.record.drafts.len() as u64;
         let created = TraceKind::DraftCreated { draft, action, amount };
         effects.push(Effect::Reply(ProviderReply::Created { draft }));
         effects.push(Effect::Log(created, decided!("once_per_draft")));
     }
 
-    fn confirm(&mut self, id: u64, effects: &mut Effects<Self>) {
-        let Some(Draft { action, amount, count }) = self.record.draft(id).cloned() else {
-            let reply = ProviderReply::Unknown;
-            let event = rejection(Verb::Confirm, &reply, None, None, None, Some(id));
-            return respond(reply, event, decided!("once_per_draft"), effects);
+    fn confirm(&mut self, now_ms: u64, confirm: &ConfirmDraft, effects: &mut Effects<Self>) {
+        let id = confirm.draft.get();
+        let Some(Draft { action, amount, count, processing }) = self.record.draft(id).cloned()
+        else {
+            return reject_unknown(Verb::Confirm, id, effects);
         };
-        let reply = match count {
-            Some(count) => ProviderReply::Duplicate { count },
-            None => self.perform(&action, amount),
+        let reply = match (count, confirm.settlement) {
+            (Some(count), _) => ProviderReply::Duplicate { count },
+            _ if processing.is_some() => ProviderReply::InProgress,
+            (None, Some(settlement)) => {
+                let pending =
+                    PendingSettlement { settlement, settles_at_ms: now_ms + PROCESSING_MS };
+                self.record.drafts[id as usize - 1].processing = Some(pending);
+                let event = TraceKind::DraftProcessing { draft: id, settlement };
+                return respond(ProviderReply::Processing, event, decided!("settlement"), effects);
+            }
+            (None, None) => self.perform(&action, amount),
         };
         if let ProviderReply::Applied { count } = reply {
             self.record.drafts[id as usize - 1].count = Some(count);
         }
         let event = self.result(&reply, action, amount, None, Some(id));
         respond(reply, event, decided!("once_per_draft"), effects);
+    }
+
+    fn retrieve(&self, draft: u64, effects: &mut Effects<Self>) {
+        let Some(status) = self.record.draft(draft).map(Draft::status) else {
+            return reject_unknown(Verb::Retrieve, draft, effects);
+        };
+        let event = TraceKind::DraftRetrieved { draft, status };
+        respond(ProviderReply::Retrieved { status }, event, None, effects);
     }
 
     fn perform(&mut self, action: &Label, amount: Option<i64>) -> ProviderReply {
@@ -232,7 +259,15 @@ impl Provider {
         match *reply {
             ProviderReply::Applied { count } => {
                 let total = self.record.total(action.as_str()).map_or(0, |total| total.amount);
-                TraceKind::EffectPerformed { action, amount, idempotency_key, draft, count, total }
+                TraceKind::EffectPerformed {
+                    action,
+                    amount,
+                    idempotency_key,
+                    draft,
+                    count,
+                    total,
+                    is_settlement: false,
+                }
             }
             ProviderReply::Duplicate { count } => {
                 TraceKind::EffectReplayed { action, amount, idempotency_key, draft, count }
@@ -253,6 +288,12 @@ fn respond(
 ) {
     let rule = if matches!(reply, ProviderReply::Full { .. }) { decided!("limits") } else { rule };
     effects.extend([Effect::Reply(reply), Effect::Log(event, rule)]);
+}
+
+fn reject_unknown(operation: Verb, draft: u64, effects: &mut Effects<Provider>) {
+    let reply = ProviderReply::Unknown;
+    let event = rejection(operation, &reply, None, None, None, Some(draft));
+    respond(reply, event, decided!("once_per_draft"), effects);
 }
 
 fn full(limit: &str, max: usize) -> ProviderReply {

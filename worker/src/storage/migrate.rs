@@ -165,6 +165,8 @@ fence: scope claimed high_water_mark next_seq
 stored: key value token version
 write_ids: ordinal write_id key value version token over
 losses: n_losses
+row: id
+row_columns: name boolean number text
 shard: id number map_epoch sealed lost
 state: key value
 operations: ordinal number op_id summary value
@@ -186,5 +188,5 @@ leases: made_version namespace name version made_at_ms spec labels annotations
 leaders: since lease holder
 effects: action count amount
 idempotency_keys: idempotency_key action amount count expires_at_ms
-drafts: id action amount count";
+drafts: id action amount count settlement settles_at_ms";
 }

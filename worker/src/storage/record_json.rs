@@ -21,7 +21,7 @@ use crate::storage::migrate::{read_sql_tables, reject_newer};
 pub(super) type Row = Map<String, Value>;
 
 /// The format version. Increment it when you add a column. Unversioned data is format 1.
-const FORMAT: u64 = 2;
+const FORMAT: u64 = 3;
 /// The field that holds the version. Releases that predate it parse it as a table, and fail.
 const FORMAT_KEY: &str = "format";
 
@@ -112,14 +112,14 @@ mod tests {
     fn tables_round_trip() {
         let holds = vec![vec!["t".into(), (-30_i64).into(), Cell::Null]];
         let text = write(&[ACCOUNT, HOLDS], &[Rows::new(), holds.clone()]);
-        assert_eq!(text, r#"{"format":2,"holds":[{"txn":"t","delta":-30}]}"#);
+        assert_eq!(text, r#"{"format":3,"holds":[{"txn":"t","delta":-30}]}"#);
         assert_eq!(read(&[ACCOUNT, HOLDS], &text).unwrap(), [Rows::new(), holds]);
         assert_eq!(read(&[ACCOUNT], "{}").unwrap(), [Rows::new()], "nothing was ever stored");
     }
 
     #[test]
     fn a_newer_format_is_rejected() {
-        assert_eq!(read(&[ACCOUNT], r#"{"format":3}"#), Err(Problem::newer_format(3, 2)));
+        assert_eq!(read(&[ACCOUNT], r#"{"format":4}"#), Err(Problem::newer_format(4, 3)));
     }
 
     #[test]

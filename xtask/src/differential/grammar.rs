@@ -144,6 +144,8 @@ pub(super) fn request(operation: Operation) -> &'static str {
             "write ledger k={1|2|A.k+1} lease=jobs {||token=2} {|id={w1|w2|w3}} {||seq=1} {||if=read}"
         }
         Operation::Read => "read ledger k {lease=jobs|lease=jobs|token=none}",
+        Operation::Select => "select ledger {||lease=jobs token={1|2}}",
+        Operation::Modify => "modify ledger change=delete {||lease=jobs token={1|2}}",
         Operation::Apply => "apply stock apples{=|+=}3 {|id={o1|o2|o3}} {||seq={1|2}} {||epoch=1}",
         Operation::Work => "work stock key=apples n=2 each_ms=5 {|op_id=o4}",
         Operation::Seal => "seal stock epoch={1|2}",
@@ -165,7 +167,8 @@ pub(super) fn request(operation: Operation) -> &'static str {
         Operation::DeleteLease => "delete kube name=kube",
         Operation::Call => "{charge stripe amount={49|50}|call stripe send-email} {|id={k1|k2}}",
         Operation::CreateDraft => "create stripe amount=49",
-        Operation::ConfirmDraft => "confirm stripe draft={1|2}",
+        Operation::ConfirmDraft => "confirm stripe draft={1|2} {||settlement={succeeds|fails}}",
+        Operation::RetrieveDraft => "retrieve stripe draft={1|2}",
         Operation::CountEffects => "count stripe {|send-email}",
     }
 }

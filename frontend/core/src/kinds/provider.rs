@@ -24,7 +24,7 @@ pub(super) fn sentence(
     use TraceKind::*;
     let (client, whose) = (sender_name(sender), possessive(sender));
     Some(match event {
-        EffectPerformed { action, amount, idempotency_key, draft, count, total } => {
+        EffectPerformed { action, amount, idempotency_key, draft, count, total, .. } => {
             let call = match amount {
                 Some(amount) if action.as_str() == CHARGE => {
                     format!("charges {}", dollars(*amount))

@@ -17,6 +17,7 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<&Code> {
         TraceKind::TokensExhausted => Some(&Code::Exhausted),
         TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => Some(&Code::Fenced),
         TraceKind::WriteRefused { outcome, .. }
+        | TraceKind::RowRejected { outcome, .. }
         | TraceKind::OperationRefused { outcome, .. }
         | TraceKind::EffectRefused { outcome, .. }
         | TraceKind::RunRefused { outcome, .. } => Some(outcome),
@@ -60,6 +61,8 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<&Code> {
         | TraceKind::WriteAdmitted { .. }
         | TraceKind::WriteApplied { .. }
         | TraceKind::WriteRepeated { .. }
+        | TraceKind::RowSelected { .. }
+        | TraceKind::RowModified { .. }
         | TraceKind::ValueRead { .. } => None,
         TraceKind::OperationNumbered { .. }
         | TraceKind::OperationApplied { .. }
@@ -98,6 +101,9 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<&Code> {
         TraceKind::EffectPerformed { .. }
         | TraceKind::EffectReplayed { .. }
         | TraceKind::DraftCreated { .. }
+        | TraceKind::DraftProcessing { .. }
+        | TraceKind::DraftFailed { .. }
+        | TraceKind::DraftRetrieved { .. }
         | TraceKind::EffectsCounted { .. }
         | TraceKind::KeyForgotten { .. } => None,
         TraceKind::BallotPromised { .. } | TraceKind::VotesAccepted { .. } => None,

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
+use protocol::fence::COLUMNS_MAX;
 use protocol::ids::{
     Amount, Count, FencingToken, MAX_SAFE_INTEGER, NAME_LENGTH_MAX, Name, ObjectKind, OffsetMs,
     OperationCount, OperationMs, TimestampMs, TtlMs, Value, VoteWithinMs, WaitMs,
@@ -114,6 +115,7 @@ fn names(schemas: &mut Schemas) {
 
     let objects = ["Claim.lease", "Write.lease", "Read.lease", "Run.lease", "Leg.account"];
     constrain(schemas, &objects, &json!({ "not": reserved_names() }));
+    constrain(schemas, &["Select.lease", "Modify.lease"], &json!({ "not": reserved_names() }));
     schemas["Acceptors"]["items"]["not"] = reserved_names();
     let maps = ["Open.state", "Open.sequences", "Open.operations"];
     constrain(schemas, &maps, &json!({ "propertyNames": reference("Label") }));
@@ -132,7 +134,18 @@ fn requests(schemas: &mut Schemas) {
     schemas["Write"]["allOf"] = json!([needs("operation", "write_id")]);
     schemas["Apply"]["allOf"] = json!([needs("client", "seq"), needs("seq", "client")]);
     let grant = json!({ "allOf": [needs("lease", "token"), needs("token", "lease")] });
-    constrain(schemas, &["Read", "Run"], &grant);
+    constrain(schemas, &["Read", "Select", "Modify", "Run"], &grant);
+    constrain(schemas, &["Modify.filters"], &json!({ "maxItems": COLUMNS_MAX }));
+    let insert = json!({ "type": "object", "required": ["insert"] });
+    let filtered = json!({ "change": insert, "filters": { "minItems": 1 } });
+    schemas["Modify"]["not"] = json!({ "required": ["filters"], "properties": filtered });
+    for variant in schemas["Change"]["oneOf"].as_array_mut().expect("variants") {
+        let fields = variant.get_mut("properties").and_then(Json::as_object_mut);
+        for columns in fields.into_iter().flat_map(Map::values_mut) {
+            columns["maxProperties"] = json!(COLUMNS_MAX);
+            columns["propertyNames"] = reference("Label");
+        }
+    }
     schemas["Run"]["not"] = json!({ "allOf": [is("three_phase", [true]), has("acceptors")] });
     schemas["Acceptors"]["not"] = json!({ "minItems": 4, "maxItems": 4 });
     // A single leg cannot be nonzero and sum to zero.

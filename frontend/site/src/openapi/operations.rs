@@ -73,7 +73,7 @@ fn section(kind: ObjectKind) -> (&'static str, &'static str, &'static str, &'sta
             "Fenced resources",
             "a resource",
             "ledger",
-            "A resource stores integers by key and rejects stale fencing tokens.",
+            "A resource stores integers by key and one row, and rejects stale fencing tokens.",
         ),
         ObjectKind::Shard => {
             ("Shards", "a shard", "7", "A shard is the single writer for a set of keys.")
@@ -185,6 +185,22 @@ fn describe(operation: Operation) -> Call {
              rejected, and a read with a newer token also claims the resource.",
             outcomes: "value fenced storage_lost no_store full",
             example: json!({ "lease": "orders", "token": 1, "key": "balance" }),
+        },
+        Operation::Select => Call {
+            id: "select-row",
+            summary: "Read the row",
+            description: "Returns the row's columns, or `null` if the row does not exist. A token \
+             must be that of the latest claim.",
+            outcomes: "selected fenced not_claimed",
+            example: json!({}),
+        },
+        Operation::Modify => Call {
+            id: "modify-row",
+            summary: "Change the row",
+            description: "Inserts, updates or deletes the row in one atomic statement, whatever \
+             the resource's rules are. A token must be that of the latest claim.",
+            outcomes: "modified unmatched not_found exists invalid fenced not_claimed",
+            example: json!({ "change": { "insert": { "status": "open", "attempts": 0 } } }),
         },
         Operation::Apply => Call {
             id: "apply",
@@ -357,7 +373,15 @@ fn describe(operation: Operation) -> Call {
             id: "confirm-draft",
             summary: "Confirm a draft",
             description: "Performs the draft's effect at most once. A draft never expires.",
-            outcomes: "applied duplicate unknown full",
+            outcomes: "applied duplicate processing in_progress unknown full",
+            example: json!({ "draft": 1 }),
+        },
+        Operation::RetrieveDraft => Call {
+            id: "retrieve-draft",
+            summary: "Look up a draft",
+            description: "Returns the draft's status. A delayed confirmation can still arrive \
+             afterward.",
+            outcomes: "retrieved unknown",
             example: json!({ "draft": 1 }),
         },
         Operation::CountEffects => Call {

@@ -53,6 +53,22 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
         (_, WriteRefused { presented, high_water_mark, .. }) if Code::of(kind) == Code::Fenced => {
             Reply::Resource(FenceReply::Fenced { presented, high_water_mark })
         }
+        (_, RowSelected { columns, .. }) => Reply::Resource(FenceReply::Selected { columns }),
+        (_, RowModified { after, .. }) => Reply::Resource(FenceReply::Modified { columns: after }),
+        (_, RowRejected { statement, outcome, fence, reason, .. }) => {
+            Reply::Resource(match outcome {
+                Code::Unmatched => FenceReply::Unmatched,
+                Code::NotFound => FenceReply::NotFound,
+                Code::Exists => FenceReply::Exists,
+                Code::Fenced => {
+                    FenceReply::Fenced { presented: statement.token?, high_water_mark: fence? }
+                }
+                Code::NotClaimed => {
+                    FenceReply::NotClaimed { presented: statement.token?, claimed: fence? }
+                }
+                _ => FenceReply::Invalid { reason: reason? },
+            })
+        }
         (_, ShardOpened { map_epoch }) => Reply::Shard(ShardReply::Opened { map_epoch }),
         (_, AccountOpened { balance }) => Reply::Account(AccountReply::Opened { balance }),
         (_, Locked { ttl_ms, .. }) => Reply::Server(ServerReply::Locked { ttl_ms }),
@@ -62,6 +78,11 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
         (_, EffectPerformed { count, .. }) => Reply::Provider(ProviderReply::Applied { count }),
         (_, EffectReplayed { count, .. }) => Reply::Provider(ProviderReply::Duplicate { count }),
         (_, DraftCreated { draft, .. }) => Reply::Provider(ProviderReply::Created { draft }),
+        (_, DraftProcessing { .. }) => Reply::Provider(ProviderReply::Processing),
+        (_, DraftRetrieved { status, .. }) => Reply::Provider(ProviderReply::Retrieved { status }),
+        (_, EffectRefused { outcome: Code::InProgress, .. }) => {
+            Reply::Provider(ProviderReply::InProgress)
+        }
         (_, EffectsCounted { count, .. }) => Reply::Provider(ProviderReply::Counted { count }),
         _ => return None,
     })

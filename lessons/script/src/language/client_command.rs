@@ -2,6 +2,7 @@
 
 use protocol::ids::{Label, Name, NodeId, TtlMs, VoteWithinMs, WaitMs};
 use protocol::object::Request;
+use protocol::provider::Settlement;
 use protocol::transaction::{Acceptors, Decision, Legs, Reason};
 
 use super::Value;
@@ -179,7 +180,7 @@ pub enum ClientCommand {
         reason: Reason,
     },
     /// `charge stripe amount=49 id=k`, `call mailer send-email`, `create stripe amount=49`,
-    /// `confirm stripe draft=1` or `count stripe`
+    /// `confirm stripe draft=1 settlement=fails`, `retrieve stripe draft=1` or `count stripe`
     Provider {
         /// The provider.
         provider: Name,
@@ -187,7 +188,7 @@ pub enum ClientCommand {
         operation: ProviderOperation,
         /// The effect's name. A confirmation ignores it, because the draft has its own.
         action: Label,
-        /// The amount, or the ID of the draft to confirm.
+        /// The amount, or the ID of the draft to confirm or retrieve.
         value: Option<Value>,
         /// A call's idempotency key.
         id: Option<Label>,
@@ -212,8 +213,10 @@ pub enum ProviderOperation {
     Call,
     /// Creates a draft.
     Create,
-    /// Performs a draft's effect, at most once.
-    Confirm,
+    /// Performs a draft's effect, at most once. With a settlement, the draft is processing first.
+    Confirm(Option<Settlement>),
+    /// Looks up a draft's status.
+    Retrieve,
     /// Looks up how often an effect has happened.
     Count,
 }

@@ -269,14 +269,18 @@ impl Display for ClientCommand {
                 let (verb, option) = match operation {
                     ProviderOperation::Call => (if is_charge { CHARGE } else { "call" }, "amount"),
                     ProviderOperation::Create => ("create", "amount"),
-                    ProviderOperation::Confirm => ("confirm", "draft"),
+                    ProviderOperation::Confirm(_) => ("confirm", "draft"),
+                    ProviderOperation::Retrieve => ("retrieve", "draft"),
                     ProviderOperation::Count => ("count", "amount"),
                 };
                 write!(f, "{verb} {provider}")?;
-                if !is_charge && *operation != ProviderOperation::Confirm {
+                if !is_charge && option != "draft" {
                     write!(f, " {action}")?;
                 }
                 fmt_optional(f, option, value.as_ref())?;
+                if let ProviderOperation::Confirm(Some(settlement)) = operation {
+                    write!(f, " settlement={}", settlement.as_str())?;
+                }
                 fmt_optional(f, "id", id.as_ref())
             }
             Self::Seal { shard, map_epoch } => write!(f, "seal {shard} epoch={map_epoch}"),

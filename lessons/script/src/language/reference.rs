@@ -65,6 +65,11 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("A count stripe send-receipt", "Looks up how often that effect has happened."),
             ("A create stripe amount=49", "Creates a draft of a charge, and gets its ID."),
             ("A confirm stripe draft=1", "Performs the draft's effect, at most once."),
+            (
+                "A confirm stripe draft=1 settlement=fails",
+                "The draft is processing for 10 minutes, and then fails or succeeds.",
+            ),
+            ("A retrieve stripe draft=1", "Looks up the draft's status."),
             ("A open alice balance=100", "Opens an account with $100."),
             (
                 "start A run rent alice-30 bob+30",

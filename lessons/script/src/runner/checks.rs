@@ -121,6 +121,7 @@ fn reply_fields(reply: &Reply) -> Vec<(String, FieldValue)> {
             match value {
                 Json::Object(object) => nested.push(object),
                 Json::String(word) => fields.push((name, FieldValue::Word(word))),
+                Json::Bool(value) => fields.push((name, FieldValue::Word(value.to_string()))),
                 Json::Null => fields.push((name, FieldValue::Nothing)),
                 other => {
                     fields.extend(other.as_i64().map(|number| (name, FieldValue::Number(number))))

@@ -11,7 +11,7 @@ use protocol::ids::{
 };
 use protocol::lease::{Acquire, ForceRelease, Release, Renew};
 use protocol::object::Request;
-use protocol::provider::{ConfirmDraft, CountEffects, CreateDraft, ProviderCall};
+use protocol::provider::{ConfirmDraft, CountEffects, CreateDraft, ProviderCall, RetrieveDraft};
 use protocol::rules::RuleValue;
 use protocol::server::Lock;
 use protocol::shard::{Apply, Op, Open, Seal};
@@ -338,7 +338,7 @@ fn unset(term: &Term, client: &Label) -> String {
     )
 }
 
-/// `number` is the amount, or the ID of the draft to confirm.
+/// `number` is the amount, or the ID of the draft to confirm or retrieve.
 fn provider_request(
     operation: ProviderOperation,
     action: Label,
@@ -347,17 +347,19 @@ fn provider_request(
 ) -> Result<Request, String> {
     let amount =
         number.map(Amount::try_from).transpose().map_err(|error| format!("amount: {error}"));
+    let draft = || {
+        let draft = number.and_then(|number| u64::try_from(number).ok());
+        count(draft.ok_or("a draft's ID is never negative: use the ID that create returned")?)
+    };
     Ok(match operation {
         ProviderOperation::Call => {
             Request::Call(ProviderCall { action, amount: amount?, idempotency_key })
         }
         ProviderOperation::Create => Request::CreateDraft(CreateDraft { action, amount: amount? }),
-        ProviderOperation::Confirm => {
-            let draft = number.and_then(|number| u64::try_from(number).ok());
-            let draft =
-                draft.ok_or("a draft's ID is never negative: use the ID that create returned")?;
-            Request::ConfirmDraft(ConfirmDraft { draft: count(draft)? })
+        ProviderOperation::Confirm(settlement) => {
+            Request::ConfirmDraft(ConfirmDraft { draft: draft()?, settlement })
         }
+        ProviderOperation::Retrieve => Request::RetrieveDraft(RetrieveDraft { draft: draft()? }),
         ProviderOperation::Count => Request::CountEffects(CountEffects { action }),
     })
 }

@@ -78,7 +78,8 @@ fn verb_phrase(action: &ClientCommand) -> String {
         ClientCommand::Provider { provider, operation, action, .. } => match operation {
             ProviderOperation::Call => format!("calls {action} at {provider}"),
             ProviderOperation::Create => format!("creates a draft at {provider}"),
-            ProviderOperation::Confirm => format!("confirms a draft at {provider}"),
+            ProviderOperation::Confirm(_) => format!("confirms a draft at {provider}"),
+            ProviderOperation::Retrieve => format!("looks up a draft at {provider}"),
             ProviderOperation::Count => format!("looks up {action} at {provider}"),
         },
         ClientCommand::Seal { shard, .. } => format!("seals shard {shard}"),

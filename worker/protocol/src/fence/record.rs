@@ -1,4 +1,4 @@
-//! A fenced resource's durable state: high-water marks, values and idempotency keys.
+//! A fenced resource's durable state: high-water marks, values, idempotency keys and its row.
 //!
 //! Invariant: the record round-trips through its SQL rows unchanged.
 
@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::FirstWrite;
+use super::{Column, Columns, FirstWrite};
 use crate::idempotency::StoredResult;
 use crate::ids::{FencingToken, Label};
 use crate::table::{
@@ -79,6 +79,9 @@ pub struct FenceRecord {
     /// The number of storage losses detected.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub n_losses: u64,
+    /// The row's columns. Absent if the row does not exist.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub row: Option<Columns>,
 }
 
 impl Tabled for FenceRecord {
@@ -109,6 +112,12 @@ impl Tabled for FenceRecord {
             ],
         },
         TableSchema { name: "losses", columns: &[("n_losses", Integer)] },
+        // A row can exist without columns, so its existence has its own table.
+        TableSchema { name: "row", columns: &[("id", Integer)] },
+        TableSchema {
+            name: "row_columns",
+            columns: &[("name", Text), ("boolean", Integer), ("number", Integer), ("text", Text)],
+        },
     ];
 
     fn to_rows(&self) -> Vec<Rows> {
@@ -140,16 +149,45 @@ impl Tabled for FenceRecord {
             ]
         });
         let losses = (self.n_losses > 0).then(|| vec![self.n_losses.into()]);
-        vec![marks.collect(), values.collect(), writes.collect(), losses.into_iter().collect()]
+        let row = self.row.iter().map(|_| vec![1_u64.into()]);
+        let columns = self.row.iter().flatten().map(|(name, value)| {
+            let mut cells = vec![name.as_str().into(), Cell::Null, Cell::Null, Cell::Null];
+            match value {
+                Column::Null => {}
+                Column::Boolean(value) => cells[1] = u64::from(*value).into(),
+                Column::Number(value) => cells[2] = (*value).into(),
+                Column::Text(value) => cells[3] = value.as_str().into(),
+            }
+            cells
+        });
+        vec![
+            marks.collect(),
+            values.collect(),
+            writes.collect(),
+            losses.into_iter().collect(),
+            row.collect(),
+            columns.collect(),
+        ]
     }
 
     fn from_rows(tables: &[Rows]) -> Option<Self> {
-        let [marks, values, writes, losses] = tables else { return None };
+        let [marks, values, writes, losses, row, row_columns] = tables else { return None };
         if tables.iter().all(Vec::is_empty) {
             return None;
         }
         let text = |cell: &Cell| cell.as_text().map(str::to_owned);
+        let mut columns = Columns::new();
+        for cells in row_columns {
+            let value = match &cells[1..] {
+                [Cell::Integer(value), ..] => Column::Boolean(*value != 0),
+                [_, Cell::Integer(value), _] => Column::Number(*value),
+                [.., Cell::Text(value)] => Column::Text(value.clone()),
+                _ => Column::Null,
+            };
+            columns.insert(Label::try_from(cells[0].as_text()?).ok()?, value);
+        }
         Some(Self {
+            row: (!row.is_empty()).then_some(columns),
             n_losses: losses.first().map_or(0, |row| row[0].as_u64()),
             marks: marks
                 .iter()

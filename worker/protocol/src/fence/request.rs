@@ -6,8 +6,8 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::WriteOperation;
 use super::outside::{Statement, StoreResponse};
+use super::{Columns, Modify, Select, WriteOperation};
 use crate::ids::{Count, FencingToken, Label, Name, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 
@@ -98,6 +98,10 @@ pub enum FenceInput {
     Write(Write),
     /// Reads a value.
     Read(Read),
+    /// Reads the row.
+    Select(Select),
+    /// Changes the row.
+    Modify(Modify),
     /// The second half of a write, with `atomic_write` off.
     StorePayload(Write),
     /// A request to an external store, with its response once that has arrived.
@@ -161,6 +165,27 @@ pub enum FenceReply {
         version: u64,
         /// The fencing token of the last write.
         token: FencingToken,
+    },
+    /// The result of `select`.
+    Selected {
+        /// The row, or `null` if it does not exist.
+        columns: Option<Columns>,
+    },
+    /// The row was changed.
+    Modified {
+        /// The row after the change, or `null` if it was deleted.
+        columns: Option<Columns>,
+    },
+    /// A filter is false. Nothing was changed.
+    Unmatched,
+    /// The row does not exist. Nothing was changed.
+    NotFound,
+    /// The row to insert already exists. Nothing was changed.
+    Exists,
+    /// The statement does not fit the row's columns or their types. Nothing was changed.
+    Invalid {
+        /// The cause and the next step.
+        reason: String,
     },
     /// This `write_id` was already used for a different write.
     Conflict {

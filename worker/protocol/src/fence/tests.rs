@@ -79,6 +79,7 @@ fn format_reply(reply: &FenceReply) -> String {
         FenceReply::NoStore { reason } => format!("no store: {reason}"),
         FenceReply::StorageLost { n_losses } => format!("storage lost {n_losses}"),
         FenceReply::Full { keys_max } => format!("full at {keys_max}"),
+        other => panic!("a response about the row: {other:?}"),
     }
 }
 

@@ -69,7 +69,7 @@ pub struct RuleTerm {
 pub type Field = (NodeId, Label);
 
 /// How the left sum must compare with the right one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, Display, EnumString)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "the names say it")]
@@ -312,6 +312,10 @@ fn is_protected((object, own): &Field, event: &TraceEvent) -> bool {
     event.node == *object
         && match &event.kind {
             TraceKind::WriteRefused { key, .. } => key == own,
+            // A filter on one column protects the others, and a missing row has none to list.
+            TraceKind::RowRejected { columns, .. } => {
+                columns.as_ref().is_none_or(|columns| columns.contains_key(own))
+            }
             kind => matches!(kind, TraceKind::PrepareRefused { .. }),
         }
 }

@@ -43,6 +43,19 @@ fn requests() -> Vec<(Request, &'static str, &'static str)> {
             "resources/read",
             "read k · token 7",
         ),
+        (Request::Select(body("{}")), "resources/select", "read"),
+        (
+            Request::Modify(body(
+                r#"{"change":{"set":{"status":"paid"}},"lease":"orders","token":7}"#,
+            )),
+            "resources/modify",
+            r#"write status = "paid" · token 7"#,
+        ),
+        (
+            Request::Modify(body(r#"{"change":{"add":{"stock":-1}}}"#)),
+            "resources/modify",
+            "add stock -1",
+        ),
         (Request::Apply(body(put)), "shards/apply", "put k = 5"),
         (Request::Apply(body(add)), "shards/apply", "add k + -2"),
         (
@@ -104,6 +117,7 @@ fn requests() -> Vec<(Request, &'static str, &'static str)> {
             "create draft: charge $49",
         ),
         (Request::ConfirmDraft(body(r#"{"draft":1}"#)), "providers/confirm", "confirm draft 1"),
+        (Request::RetrieveDraft(body(r#"{"draft":1}"#)), "providers/retrieve", "retrieve draft 1"),
         (Request::CountEffects(body(r#"{"action":"email"}"#)), "providers/count", "count email"),
     ]
 }

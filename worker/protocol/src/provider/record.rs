@@ -1,8 +1,9 @@
 //! A provider's durable state, and its tables.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
-use super::{CHARGE, CHARGED, CHARGES};
+use super::{CHARGE, CHARGED, CHARGES, PendingSettlement};
 use crate::ids::Label;
 use crate::table::{
     Cell,
@@ -48,6 +49,42 @@ pub struct Draft {
     pub amount: Option<i64>,
     /// The `count` in the response to its confirmation; `null` until then.
     pub count: Option<u64>,
+    /// Present while the draft is processing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub processing: Option<PendingSettlement>,
+}
+
+impl Draft {
+    /// The status that `retrieve` returns.
+    pub const fn status(&self) -> DraftStatus {
+        match (self.count, self.processing) {
+            (Some(_), _) => DraftStatus::Succeeded,
+            (None, Some(_)) => DraftStatus::Processing,
+            (None, None) => DraftStatus::RequiresConfirmation,
+        }
+    }
+}
+
+/// How far a draft has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[derive(IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum DraftStatus {
+    /// The draft was never confirmed, or its processing failed.
+    RequiresConfirmation,
+    /// A confirmation was accepted, and can still succeed or fail.
+    Processing,
+    /// The effect has happened.
+    Succeeded,
+}
+
+impl DraftStatus {
+    /// The name in responses.
+    pub fn as_str(self) -> &'static str {
+        self.into()
+    }
 }
 
 /// The durable state, which survives a crash.
@@ -66,6 +103,11 @@ impl ProviderRecord {
     /// When the earliest remembered key expires, by the provider's clock.
     pub fn next_expiry_ms(&self) -> Option<u64> {
         self.keys.iter().map(|key| key.expires_at_ms).min()
+    }
+
+    /// When the earliest processing draft settles, by the provider's clock.
+    pub fn next_settlement_ms(&self) -> Option<u64> {
+        self.drafts.iter().filter_map(|draft| Some(draft.processing?.settles_at_ms)).min()
     }
 
     /// The effects of `action`, if it has happened.
@@ -111,7 +153,14 @@ impl Tabled for ProviderRecord {
         },
         TableSchema {
             name: "drafts",
-            columns: &[("id", Integer), ("action", Text), ("amount", Integer), ("count", Integer)],
+            columns: &[
+                ("id", Integer),
+                ("action", Text),
+                ("amount", Integer),
+                ("count", Integer),
+                ("settlement", Text),
+                ("settles_at_ms", Integer),
+            ],
         },
     ];
 
@@ -129,9 +178,16 @@ impl Tabled for ProviderRecord {
                 key.expires_at_ms.into(),
             ]);
         }
-        for (id, Draft { action, amount, count }) in (1_u64..).zip(&self.drafts) {
+        for (id, Draft { action, amount, count, processing }) in (1_u64..).zip(&self.drafts) {
             let action = action.as_str().into();
-            tables[2].push(vec![id.into(), action, (*amount).into(), (*count).into()]);
+            tables[2].push(vec![
+                id.into(),
+                action,
+                (*amount).into(),
+                (*count).into(),
+                processing.map(|it| it.settlement.as_str()).into(),
+                processing.map(|it| it.settles_at_ms).into(),
+            ]);
         }
         tables
     }
@@ -156,7 +212,10 @@ impl Tabled for ProviderRecord {
         }
         for row in drafts {
             let (amount, count) = (number(&row[2]), number(&row[3]).map(i64::unsigned_abs));
-            record.drafts.push(Draft { action: label(&row[1])?, amount, count });
+            let settlement = row[4].as_text().and_then(|text| text.parse().ok());
+            let processing = settlement
+                .map(|settlement| PendingSettlement { settlement, settles_at_ms: row[5].as_u64() });
+            record.drafts.push(Draft { action: label(&row[1])?, amount, count, processing });
         }
         // Every first change adds an effect or a draft, and neither is ever removed.
         (record != Self::default()).then_some(record)

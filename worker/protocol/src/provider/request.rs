@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::{DraftStatus, Settlement};
 use crate::ids::{Amount, Count, Label};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 
@@ -40,6 +41,19 @@ pub struct CreateDraft {
 pub struct ConfirmDraft {
     /// The ID that `create` returned.
     pub draft: Count,
+    /// Makes the draft `processing` for 10 minutes, and says how that ends. Without it, the effect
+    /// happens at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settlement: Option<Settlement>,
+}
+
+/// Looks up a draft's status.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RetrieveDraft {
+    /// The ID that `create` returned.
+    pub draft: Count,
 }
 
 /// Looks up how often an effect has happened.
@@ -60,9 +74,11 @@ pub enum ProviderInput {
     Create(CreateDraft),
     /// Performs a draft's effect.
     Confirm(ConfirmDraft),
+    /// Looks up a draft's status.
+    Retrieve(RetrieveDraft),
     /// Counts an action's effects.
     Count(CountEffects),
-    /// Forgets the expired idempotency keys.
+    /// Forgets the expired idempotency keys, and settles the drafts that are due.
     Tick,
 }
 
@@ -94,6 +110,15 @@ pub enum ProviderReply {
         /// How often the action has happened.
         count: u64,
     },
+    /// The result of `retrieve`.
+    Retrieved {
+        /// The draft's status.
+        status: DraftStatus,
+    },
+    /// The confirmation was accepted, but its effect has not happened yet.
+    Processing,
+    /// The draft is processing an earlier confirmation, so this one was rejected.
+    InProgress,
     /// The idempotency key belongs to a call with another action or amount.
     Conflict,
     /// No draft has this ID.

@@ -95,3 +95,54 @@ fn a_request_beyond_a_limit_changes_nothing() {
         assert_eq!(*record, before);
     }
 }
+
+fn status(record: &mut ProviderRecord, now_ms: u64, draft: u64) -> &'static str {
+    match send(record, now_ms, "retrieve", json!({"draft": draft})) {
+        ProviderReply::Retrieved { status } => status.as_str(),
+        other => other.into(),
+    }
+}
+
+#[test]
+fn a_processing_draft_rejects_confirmations_until_it_settles() {
+    use ProviderReply::*;
+    for (settlement, settled, charged, retried) in [
+        ("succeeds", "succeeded", 49, Duplicate { count: 1 }),
+        ("fails", "requires_confirmation", 0, Applied { count: 1 }),
+    ] {
+        let record = &mut ProviderRecord::default();
+        assert_eq!(status(record, 0, 1), "unknown");
+        send(record, 0, "create", json!({"action": "charge", "amount": 49}));
+        assert_eq!(status(record, 0, 1), "requires_confirmation");
+        let (slow, plain) = (json!({"draft": 1, "settlement": settlement}), json!({"draft": 1}));
+        assert_eq!(send(record, 5, "confirm", slow.clone()), Processing);
+        assert_eq!(send(record, 9, "confirm", slow.clone()), InProgress);
+        assert_eq!(send(record, 9, "confirm", plain.clone()), InProgress);
+        let due_ms = PROCESSING_MS + 5;
+        assert_eq!((record.next_settlement_ms(), record.next_expiry_ms()), (Some(due_ms), None));
+        assert_eq!((status(record, due_ms - 1, 1), record.field("charged")), ("processing", 0));
+        assert_eq!((status(record, due_ms, 1), record.field("charged")), (settled, charged));
+        assert_eq!(send(record, due_ms, "confirm", plain), retried);
+        assert_eq!(send(record, due_ms, "confirm", slow), Duplicate { count: 1 });
+        assert_eq!((record.field("charged"), record.next_settlement_ms()), (49, None));
+    }
+}
+
+#[test]
+fn a_late_tick_settles_drafts_in_the_order_of_their_deadlines() {
+    let record = &mut ProviderRecord::default();
+    for _ in 0..3 {
+        send(record, 0, "create", json!({"action": "charge"}));
+    }
+    for (now_ms, draft, settlement) in [(1, 3, "succeeds"), (2, 2, "fails"), (3, 1, "succeeds")] {
+        send(record, now_ms, "confirm", json!({"draft": draft, "settlement": settlement}));
+    }
+    let provider = Provider::restore(Some(record.clone()), ProviderRules {});
+    assert_eq!(provider.next_deadline(), Some(PROCESSING_MS + 1));
+    assert_eq!(
+        events_of::<Provider>(record.clone(), ProviderRules {}, KEY_TTL_MS, ProviderInput::Tick),
+        "effect_performed by settlement, draft_failed by settlement, effect_performed by settlement"
+    );
+    restore_and_step::<Provider>(record, ProviderRules {}, KEY_TTL_MS, ProviderInput::Tick);
+    assert_eq!(Vec::from_iter(record.drafts.iter().map(|it| it.count)), [Some(2), None, Some(1)]);
+}

@@ -78,7 +78,7 @@ fn a_forward_clock_jump_expires_the_lease_early() {
 /// The Worker validates a control with `Control::problem` before it creates the object.
 #[test]
 fn an_invalid_fault_gets_the_same_error_as_from_the_worker() {
-    let nonsense = r#"message` is "nonsense": use `claim`, `write`, `read` or `*` for all"#;
+    let nonsense = r#"message` is "nonsense": use `claim`, `write`, `read`, `select`, `modify` or `*` for all"#;
     let cases = [
         ("resource/ledger", r#"{"message":"nonsense","action":"unreachable"}"#, nonsense),
         (

@@ -3,6 +3,7 @@
 use core::fmt;
 
 use super::ObjectRecord;
+use crate::fence::Column;
 
 /// The value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,6 +26,17 @@ impl fmt::Display for FieldValue {
     }
 }
 
+impl From<&Column> for FieldValue {
+    fn from(column: &Column) -> Self {
+        match column {
+            Column::Null => Self::Nothing,
+            Column::Boolean(value) => Self::Word(value.to_string()),
+            Column::Number(value) => Self::Number(*value),
+            Column::Text(text) => Self::Word(text.clone()),
+        }
+    }
+}
+
 /// A count as a field's value.
 pub fn count(number: u64) -> FieldValue {
     i64::try_from(number).map_or(FieldValue::Nothing, FieldValue::Number)
@@ -43,6 +55,12 @@ pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             "waiting" => count(lease.waiters.len() as u64),
             _ => FieldValue::Nothing,
         },
+        ObjectRecord::Resource(resource)
+            if let Some((_, column)) =
+                resource.row.iter().flatten().find(|(name, _)| name.as_str() == field) =>
+        {
+            column.into()
+        }
         ObjectRecord::Resource(resource) => match field {
             "mark" => {
                 count(resource.marks.values().map(|mark| mark.high_water_mark).max().unwrap_or(0))

@@ -17,7 +17,7 @@ use crate::{ClientCommand, Command, Declarations, GrantRef, ProviderOperation, p
 
 const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, lock, unlock, \
      redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget, charge, call, create, \
-     confirm, count, send, watchdog or through";
+     confirm, retrieve, count, select, modify, send, watchdog or through";
 
 pub(super) fn parse_client_command(
     declarations: &Declarations,
@@ -73,8 +73,14 @@ pub(super) fn parse_client_command(
             let (object, request) = parse_body(declarations, &operation, Map::new(), json, tokens)?;
             ClientCommand::Send { object, request, is_verbatim: true }
         }
-        "charge" | "call" | "create" | "confirm" | "count" => {
+        "charge" | "call" | "create" | "confirm" | "retrieve" | "count" => {
             parse_provider_command(declarations, &verb, tokens)?
+        }
+        "modify" => {
+            // The change and the filters are JSON.
+            let json = |text: &str| serde_json::from_str(text).ok();
+            let (object, request) = parse_body(declarations, &verb, Map::new(), json, tokens)?;
+            ClientCommand::Send { object, request, is_verbatim: false }
         }
         "resolve" => parse_resolve(declarations, tokens)?,
         "open" if opens_account(declarations, tokens) => {
@@ -277,13 +283,18 @@ fn parse_provider_command(
     }
     let (operation, option) = match verb {
         "create" => (ProviderOperation::Create, Some("amount")),
-        "confirm" => (ProviderOperation::Confirm, Some("draft")),
+        "confirm" => {
+            let settlement = tokens.named("settlement").map(|text| text.parse()).transpose();
+            let problem = |_| tokens.error("write settlement=succeeds or settlement=fails");
+            (ProviderOperation::Confirm(settlement.map_err(problem)?), Some("draft"))
+        }
+        "retrieve" => (ProviderOperation::Retrieve, Some("draft")),
         "count" => (ProviderOperation::Count, None),
         _ => (ProviderOperation::Call, Some("amount")),
     };
     let text = option.and_then(|option| tokens.named(option));
     let value = text.map(|text| value(declarations, tokens, &text.replace('$', ""))).transpose()?;
-    if operation == ProviderOperation::Confirm && value.is_none() {
+    if option == Some("draft") && value.is_none() {
         return Err(tokens.error("specify the ID that create returned: draft=1"));
     }
     let is_call = operation == ProviderOperation::Call;

@@ -39,25 +39,32 @@ open_enum! {
         Gap = "gap",
         Granted = "granted",
         InDoubt = "in_doubt",
+        InProgress = "in_progress",
+        Invalid = "invalid",
         Kept = "kept",
         Left = "left",
         Listed = "listed",
         Locked = "locked",
         Missing = "missing",
+        Modified = "modified",
         NoStore = "no_store",
         NotClaimed = "not_claimed",
+        NotFound = "not_found",
         NotHolder = "not_holder",
         NotYours = "not_yours",
         Nothing = "nothing",
         Opened = "opened",
         OutOfRange = "out_of_range",
+        Processing = "processing",
         Queued = "queued",
         Recovering = "recovering",
         Refused = "refused",
         Released = "released",
         Resolved = "resolved",
         Resolving = "resolving",
+        Retrieved = "retrieved",
         Sealed = "sealed",
+        Selected = "selected",
         StorageLost = "storage_lost",
         Stored = "stored",
         Taken = "taken",
@@ -65,6 +72,7 @@ open_enum! {
         TooManyIds = "too_many_ids",
         Unknown = "unknown",
         Unlocked = "unlocked",
+        Unmatched = "unmatched",
         Value = "value",
         VersionNeeded = "version_needed",
         WrittenOff = "written_off",
@@ -99,6 +107,7 @@ impl Code {
         match event {
             ReplyReceived { outcome, .. }
             | WriteRefused { outcome, .. }
+            | RowRejected { outcome, .. }
             | OperationRefused { outcome, .. }
             | RunRefused { outcome, .. }
             | ElectionRefused { outcome, .. }
@@ -136,6 +145,10 @@ impl Code {
                 | Unlocked
                 | Created
                 | Counted
+                | Selected
+                | Modified
+                | Retrieved
+                | Processing
         )
     }
 

@@ -11,9 +11,11 @@ use super::{
     RequestParams, Storage, Verb,
 };
 use crate::control::Fault;
+use crate::fence::{Columns, Filter, RowStatement};
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::invariant::StatedRule;
 use crate::json::{DeserializeTagged, macro_rules_derive};
+use crate::provider::{DraftStatus, Settlement};
 use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
 use crate::transaction::{Decision, Grant, Leg};
@@ -292,6 +294,38 @@ pub enum TraceKind {
         key: Label,
         presented: FencingToken,
         high_water_mark: FencingToken,
+    },
+    /// A client read the row. `columns` is absent if the row does not exist.
+    RowSelected {
+        statement: Box<RowStatement>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        columns: Option<Columns>,
+    },
+    /// A client changed the row. `before` is absent for an insert, and `after` for a delete.
+    RowModified {
+        statement: Box<RowStatement>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        before: Option<Columns>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        after: Option<Columns>,
+    },
+    /// The resource rejected a `select` or a `modify`.
+    RowRejected {
+        statement: Box<RowStatement>,
+        /// `unmatched`, `not_found`, `exists`, `invalid`, `fenced` or `not_claimed`.
+        outcome: Code,
+        /// For `unmatched`: the first filter that is false.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        filter: Option<Filter>,
+        /// For `fenced`: the high-water mark. For `not_claimed`: the latest claim's token.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        fence: Option<FencingToken>,
+        /// For `invalid`: the response's `reason`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
+        /// The unchanged row, if it exists.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        columns: Option<Columns>,
     },
 
     /// A request to an external store failed.
@@ -614,6 +648,9 @@ pub enum TraceKind {
         count: u64,
         /// The sum of this action's amounts, including this one.
         total: i64,
+        /// Whether the draft had been processing. The event then belongs to no request.
+        #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+        is_settlement: bool,
     },
     /// The provider recognized the idempotency key or the draft, and repeated only its response.
     EffectReplayed {
@@ -630,7 +667,7 @@ pub enum TraceKind {
     /// The provider rejected a request.
     EffectRefused {
         operation: Verb,
-        /// `conflict`, `unknown` or `full`.
+        /// `conflict`, `unknown`, `in_progress` or `full`.
         outcome: Code,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         action: Option<Label>,
@@ -646,6 +683,19 @@ pub enum TraceKind {
         action: Label,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         amount: Option<i64>,
+    },
+    /// The provider accepted a confirmation, and settles it 10 minutes later.
+    DraftProcessing {
+        draft: u64,
+        settlement: Settlement,
+    },
+    /// A draft's processing ended without an effect, so it requires confirmation again.
+    DraftFailed {
+        draft: u64,
+    },
+    DraftRetrieved {
+        draft: u64,
+        status: DraftStatus,
     },
     EffectsCounted {
         action: Label,
@@ -798,9 +848,25 @@ impl TraceKind {
         matches!(
             self,
             Self::WriteApplied { .. }
+                | Self::RowModified { .. }
                 | Self::OperationApplied { .. }
                 | Self::EffectPerformed { .. }
         )
+    }
+
+    /// Whether a draft's processing ended, with or without an effect.
+    pub const fn is_settlement(&self) -> bool {
+        matches!(self, Self::DraftFailed { .. } | Self::EffectPerformed { is_settlement: true, .. })
+    }
+
+    /// The request behind an event about a row; `None` for any other event.
+    pub fn row_statement(&self) -> Option<&RowStatement> {
+        match self {
+            Self::RowSelected { statement, .. }
+            | Self::RowModified { statement, .. }
+            | Self::RowRejected { statement, .. } => Some(statement),
+            _ => None,
+        }
     }
 
     /// The parameters of a `RequestSent` event; `None` for any other event.

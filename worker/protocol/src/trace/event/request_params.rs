@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::fence::Change;
 use crate::ids::{FencingToken, Label};
 use crate::shard::Op;
 use crate::transaction::Legs;
@@ -43,7 +44,10 @@ pub struct RequestParams {
     /// The name of a provider's effect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub action: Option<Label>,
-    /// The ID of the draft to confirm.
+    /// The ID of the draft to confirm or retrieve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draft: Option<u64>,
+    /// The change to a row.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change: Option<Change>,
 }
