@@ -89,6 +89,14 @@ for (const format of formats) {
         assert.equal((await lab.ask("providers/stripe/call", charge)).outcome, "duplicate");
         assert.equal((await lab.ask("providers/stripe/confirm", { draft: 1 })).count, 2);
       }
+      if (Number(format.slice("format-".length)) >= 16) {
+        const columns = { status: "open", due_ms: 1_800_000_000_000, sent: false, owner: null };
+        assert.deepEqual((await lab.ask("resources/invoice/select", {})).columns, columns);
+        assert.equal((await lab.ask("providers/stripe/retrieve", { draft: 2 })).status, "processing");
+        await lab.control("provider/stripe", "time", { at_ms: 1_600_000 });
+        assert.equal((await lab.ask("providers/stripe/retrieve", { draft: 2 })).status, "succeeded");
+      }
+      assert.deepEqual(await lab.ask("resources/ledger/select", {}), { outcome: "selected", columns: null });
       const { rules, clock_offset_ms } = await lab.inspect("leases/published");
       assert.deepEqual([rules.fifo_queue, rules.keep_token, clock_offset_ms], [false, true, -5_000]);
 

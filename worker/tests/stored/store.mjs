@@ -92,6 +92,12 @@ await lab.control("provider/stripe", "time", { at_ms: 1_000_000 });
 await lab.ask("providers/stripe/call", { action: "charge", amount: 49, idempotency_key: "invoice-7" });
 await lab.ask("providers/stripe/create", { action: "charge", amount: 5 });
 
+// A draft that is processing, and a row with every type of column.
+await lab.ask("providers/stripe/create", { action: "charge", amount: 7 });
+await lab.ask("providers/stripe/confirm", { draft: 2, settlement: "succeeds" });
+const columns = { status: "open", due_ms: 1_800_000_000_000, sent: false, owner: null };
+await lab.ask("resources/invoice/modify", { change: { insert: columns } });
+
 const log = await lab.log();
 await server.stop();
 

@@ -120,6 +120,8 @@ impl Replica {
         for (schema, rows) in schemas.iter().zip(tables.iter_mut()) {
             if let Some(changes) = changes.0.get(schema.name) {
                 changes.apply(rows);
+                // An earlier release logged its rows without the columns that were appended since.
+                rows.iter_mut().for_each(|row| row.resize(schema.columns.len(), Cell::Null));
             }
         }
         self.base.with_rows(tables)
@@ -132,6 +134,17 @@ mod tests {
 
     fn rows(keys: &[(i64, &str)]) -> Rows {
         keys.iter().map(|(key, text)| vec![Cell::from(*key), Cell::from(*text)]).collect()
+    }
+
+    #[test]
+    fn a_row_from_an_earlier_release_has_null_in_its_newer_columns() {
+        let base = ObjectRecord::Provider(Default::default());
+        let changes = serde_json::from_str(r#"{"drafts":{"set":[[1,"charge",5,null]]}}"#).unwrap();
+        let ObjectRecord::Provider(record) = (Replica { base, tables: None }).apply(&changes)
+        else {
+            panic!("the record keeps its kind")
+        };
+        assert_eq!((record.drafts[0].amount, record.drafts[0].processing), (Some(5), None));
     }
 
     #[test]
