@@ -40,6 +40,25 @@ test("a provider sets no alarm, and forgets a key after a day of held time", asy
   assert.equal((await lab.ask("providers/stripe/call", charge)).count, 2);
 });
 
+for (const [settlement, status, event] of [
+  ["succeeds", "succeeded", "effect_performed"],
+  ["fails", "requires_confirmation", "draft_failed"],
+]) {
+  test(`a processing draft ${settlement} after ten minutes of held time`, async () => {
+    const lab = await Lab.create(holder.server);
+    const retrieve = () => lab.ask("providers/stripe/retrieve", { draft: 1 });
+    await hold(lab, "provider/stripe", 0);
+    assert.equal((await retrieve()).outcome, "unknown");
+    await lab.ask("providers/stripe/create", { action: "charge", amount: 49 });
+    assert.equal((await lab.ask("providers/stripe/confirm", { draft: 1, settlement })).outcome, "processing");
+    await hold(lab, "provider/stripe", 599_999);
+    assert.equal((await lab.ask("providers/stripe/confirm", { draft: 1 })).outcome, "in_progress");
+    await hold(lab, "provider/stripe", 600_000);
+    assert.equal((await lab.kinds("provider/stripe")).at(-1), event);
+    assert.deepEqual(await retrieve(), { outcome: "retrieved", status });
+  });
+}
+
 test("a repeated or late request changes nothing", async () => {
   const lab = await Lab.create(holder.server);
   await hold(lab, "server/one", 500);

@@ -197,7 +197,7 @@ impl Generator {
 
     /// Adds the steps of a template; see [`grammar`].
     fn add(&mut self, template: &str) {
-        let text = self.random.expand(template);
+        let text = self.random.expand(template).replace('(', "{").replace(')', "}");
         for step in text.replace('@', &self.object).replace("TXN", &self.transaction).split(';') {
             let Some(step) = self.select_held(step) else { continue };
             let parse = |line| parse_command(&self.script.declarations.declarations, line);

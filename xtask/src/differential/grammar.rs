@@ -2,6 +2,7 @@
 //!
 //! In a template, `{a|b}` is a random choice, `@` is the object under test, `TXN` is the current
 //! transaction and `HELD` is a held message. `;` separates steps, and `&` the commands of one step.
+//! Parentheses stand for the braces of JSON.
 
 use protocol::control::{Fault, FaultAction, FollowUp};
 use protocol::ids::ObjectKind::{self, *};
@@ -69,7 +70,8 @@ pub(super) const THEMES: [Theme; 4] = [
              A write ledger k={7|8} lease=jobs id=w9; pause A; {heal|crash} ledger; \
              resume A; finish A",
         ],
-        ending: "alarm jobs suppress; alarm jobs fire; alarm jobs resume; rules gate guard=none; \
+        ending: "B acquire brief ttl=200ms & wait until brief expires; \
+                 alarm jobs suppress; alarm jobs fire; alarm jobs resume; rules gate guard=none; \
                  B write gate k=2 lease=jobs token=2; B send write gate key=k value=1 lease=jobs token=1; \
                  expect broken effects_in_token_order",
         delivery: Delivery::Unused,
@@ -81,6 +83,8 @@ pub(super) const THEMES: [Theme; 4] = [
             "A seal stock epoch=1; A open spare epoch=1 copy; A apply spare apples+=1 epoch=1",
             "clock {one|two} +2h; B redlock ttl=1h",
             "A elect kube ttl=1h wait",
+            "A create stripe amount=49; A confirm stripe draft=1 settlement={succeeds|fails}; \
+             B confirm stripe draft=1; clock stripe +2h; B retrieve stripe draft=1",
             "A charge stripe amount=49 id=k1; clock stripe +25h; B charge stripe amount=49 id=k1",
         ],
         ending: "B redlock ttl=1h",
@@ -145,7 +149,14 @@ pub(super) fn request(operation: Operation) -> &'static str {
         }
         Operation::Read => "read ledger k {lease=jobs|lease=jobs|token=none}",
         Operation::Select => "select ledger {||lease=jobs token={1|2}}",
-        Operation::Modify => "modify ledger change=delete {||lease=jobs token={1|2}}",
+        Operation::Modify => {
+            concat!(
+                r#"modify ledger {change="(""insert"":(""n"":1,""owner"":null))"|"#,
+                r#"change={delete|"(""add"":(""{n|m}"":-1))"|"(""set"":(""owner"":""A""))"} "#,
+                r#"{|filters="[(""column"":""n"",""comparison"":""greater"",""value"":0)]"}} "#,
+                "{||lease=jobs token={1|2}}"
+            )
+        }
         Operation::Apply => "apply stock apples{=|+=}3 {|id={o1|o2|o3}} {||seq={1|2}} {||epoch=1}",
         Operation::Work => "work stock key=apples n=2 each_ms=5 {|op_id=o4}",
         Operation::Seal => "seal stock epoch={1|2}",

@@ -70,6 +70,11 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "The draft is processing for 10 minutes, and then fails or succeeds.",
             ),
             ("A retrieve stripe draft=1", "Looks up the draft's status."),
+            ("A select ledger", "Reads the resource's row."),
+            (
+                "A modify ledger change=delete",
+                "Changes the resource's row in one atomic statement.",
+            ),
             ("A open alice balance=100", "Opens an account with $100."),
             (
                 "start A run rent alice-30 bob+30",

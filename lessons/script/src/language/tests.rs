@@ -195,7 +195,10 @@ fn parse_errors_give_the_line_and_a_fix() {
         ("drop ledger commit", "this resource accepts `claim`, `write`, `read`"),
         ("drop ledger write then=nothing", "unknown value of `then`: use then=takeover"),
         ("drop orders acquire then=takeover", "`then` applies only to `drop` of a `claim`"),
-        ("unreachable ledger nonsense", "use `claim`, `write`, `read` or `*` for all"),
+        (
+            "unreachable ledger nonsense",
+            "use `claim`, `write`, `read`, `select`, `modify` or `*` for all",
+        ),
         ("unreachable ledger from=C", "C is not a declared client: declare it above"),
         ("slow orders acquire 1s", "always writes atomically"),
         ("hold t1 commit to=nobody", "nobody is not a declared account: declare it above"),
