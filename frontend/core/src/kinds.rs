@@ -37,6 +37,8 @@ mod fact;
 pub mod rule_info;
 pub mod rerun;
 pub mod scenario;
+#[cfg(test)]
+mod tests;
 mod two_phase;
 
 /// Calls the named function in the module for `$kind`.

@@ -1,5 +1,6 @@
 //! Formats names, durations and numbers for display.
 
+use protocol::fence::{Columns, row_text};
 use protocol::ids::{Label, NodeId, ObjectKind};
 pub use protocol::provider::dollars;
 use protocol::trace::Verb;
@@ -38,6 +39,12 @@ const LITERAL_BACKTICK: &str = "\u{fdd0}";
 /// Escapes user text, so that it can be part of a sentence in which backticks mark code.
 pub fn literal(text: &str) -> String {
     text.replace('`', LITERAL_BACKTICK)
+}
+
+/// A resource's row as code in a sentence.
+pub(crate) fn quoted_row(row: Option<&Columns>) -> String {
+    let text = row_text(row);
+    if row.is_some() { format!("`{}`", literal(&text)) } else { text }
 }
 
 /// Splits a sentence into its parts: text, code, text and so on. An unpaired backtick is text.

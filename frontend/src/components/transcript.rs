@@ -136,6 +136,7 @@ fn class(kind: &TraceKind) -> &'static str {
         | Prepared { .. }
         | Claimed { .. } => "holds",
         WriteApplied { .. }
+        | RowModified { .. }
         | HoldCommitted { .. }
         | OperationApplied { .. }
         | EffectPerformed { .. } => "good",

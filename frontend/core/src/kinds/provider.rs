@@ -24,7 +24,7 @@ pub(super) fn sentence(
     use TraceKind::*;
     let (client, whose) = (sender_name(sender), possessive(sender));
     Some(match event {
-        EffectPerformed { action, amount, idempotency_key, draft, count, total, .. } => {
+        EffectPerformed { action, amount, idempotency_key, draft, count, total, is_settlement } => {
             let call = match amount {
                 Some(amount) if action.as_str() == CHARGE => {
                     format!("charges {}", dollars(*amount))
@@ -34,6 +34,10 @@ pub(super) fn sentence(
             let guard = key_or_draft(idempotency_key.as_ref(), *draft);
             let guard = guard.map(|it| format!(" with {it}")).unwrap_or_default();
             let total = ActionTotal { action: action.clone(), count: *count, amount: *total };
+            if *is_settlement {
+                let (draft, total) = ((*draft)?, total_clause(&total));
+                return Some(format!("Draft {draft} succeeds at {provider}. So far, {total}."));
+            }
             format!("{client} {call} at {provider}{guard}. So far, {}.", total_clause(&total))
         }
         EffectReplayed { idempotency_key, draft, .. } => format!(
@@ -44,6 +48,7 @@ pub(super) fn sentence(
         EffectRefused { outcome, idempotency_key, draft, .. } => {
             let reason = match (outcome, key_or_draft(idempotency_key.as_ref(), *draft)) {
                 (Code::Conflict, Some(key)) => format!("has {key} for a different call"),
+                (Code::InProgress, Some(draft)) => format!("is still processing {draft}"),
                 (Code::Unknown, Some(draft)) => format!("has no {draft}"),
                 _ => "has reached its limit of keys, drafts or actions".to_owned(),
             };
@@ -52,6 +57,16 @@ pub(super) fn sentence(
         DraftCreated { draft, action, amount } => format!(
             "{client} creates draft {draft} at {provider}: `{}`, once it is confirmed.",
             effect_text(action, *amount)
+        ),
+        DraftProcessing { draft, .. } => {
+            format!("{client} confirms draft {draft} at {provider}, which starts processing it.")
+        }
+        DraftFailed { draft } => {
+            format!("Draft {draft} fails at {provider}, and requires confirmation again.")
+        }
+        DraftRetrieved { draft, status } => format!(
+            "{client} looks up draft {draft} at {provider}: its status is `{}`.",
+            status.as_str()
         ),
         EffectsCounted { action, count } => {
             format!(

@@ -6,11 +6,12 @@ use protocol::trace::TraceKind;
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use crate::playback::{Code, Names, Object, Snapshot, State};
-use crate::wording::{literal, possessive, sender_name};
+use crate::wording::{literal, possessive, quoted_row, sender_name};
 
 pub(super) mod diagram;
 pub(super) mod rejected_write;
 pub(super) mod rejection;
+mod row;
 
 /// Placeholder for a resource that has no values.
 pub(crate) const NOTHING_STORED: &str = "nothing stored yet";
@@ -90,7 +91,7 @@ pub(super) fn sentence(
             "{whose} read of `{key}` with token {presented} is rejected: {subject} has seen \
              token {high_water_mark}."
         ),
-        _ => return None,
+        _ => return row::sentence(subject, sender, event, names),
     };
     Some(text)
 }
@@ -104,6 +105,7 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
             format!("{key} is {}", snapshot.emphasis.names.literal_value(key, stored.value))
         })
         .collect();
+    values.extend(resource.row.as_ref().map(|it| quoted_row(Some(it))));
     if values.is_empty() {
         values.push(NOTHING_STORED.to_owned());
     }

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use protocol::fence::RowStatement;
 use protocol::ids::{FencingToken, NodeId};
 use protocol::provider::effect_text;
 use protocol::trace::{RequestParams, TraceEvent, TraceKind, Verb, sender_of};
@@ -61,6 +62,18 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
     let with_token =
         |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
     match kind {
+        _ if let Some(statement) = kind.row_statement() => {
+            let (token, change) = (statement.token, statement.change.clone());
+            (
+                row_verb(statement),
+                statement.to_string(),
+                RequestParams { token, change, ..no_params },
+            )
+        }
+        TraceKind::DraftRetrieved { draft, .. }
+        | TraceKind::EffectRefused { operation: Verb::Retrieve, draft: Some(draft), .. } => {
+            (Verb::Retrieve, format!("retrieve draft {draft}"), no_params)
+        }
         TraceKind::LeaseRenewed { token, .. }
         | TraceKind::RenewalRefused { presented: token, .. } => {
             (Verb::Renew, format!("renew token {token}"), with_token(token))
@@ -100,7 +113,8 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
         TraceKind::AccountOpened { balance } => {
             (Verb::Open, format!("open with ${balance}"), no_params)
         }
-        TraceKind::EffectPerformed { draft: Some(draft), .. }
+        TraceKind::DraftProcessing { draft, .. }
+        | TraceKind::EffectPerformed { draft: Some(draft), .. }
         | TraceKind::EffectReplayed { draft: Some(draft), .. }
         | TraceKind::EffectRefused { draft: Some(draft), .. } => {
             (Verb::Confirm, format!("confirm draft {draft}"), no_params)
@@ -134,6 +148,8 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
 pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
     use TraceKind::*;
     Some(match kind {
+        _ if kind.is_settlement() => return None,
+        _ if let Some(statement) = kind.row_statement() => row_verb(statement),
         LeaseGranted { .. }
         | LeaseRefused { .. }
         | WaiterQueued { .. }
@@ -161,7 +177,8 @@ pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
         ElectionStored { .. } | ElectionRefused { .. } => Verb::Put,
         ElectionDeleted { .. } => Verb::Delete,
         EffectPerformed { draft: None, .. } | EffectReplayed { draft: None, .. } => Verb::Call,
-        EffectPerformed { .. } | EffectReplayed { .. } => Verb::Confirm,
+        EffectPerformed { .. } | EffectReplayed { .. } | DraftProcessing { .. } => Verb::Confirm,
+        DraftRetrieved { .. } => Verb::Retrieve,
         DraftCreated { .. } => Verb::Create,
         EffectsCounted { .. } => Verb::Count,
         CallDisturbed { operation, .. }
@@ -170,4 +187,8 @@ pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
         | MessageDelivered { operation, .. } => operation.clone(),
         _ => return None,
     })
+}
+
+fn row_verb(statement: &RowStatement) -> Verb {
+    if statement.change.is_some() { Verb::Modify } else { Verb::Select }
 }

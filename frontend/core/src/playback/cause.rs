@@ -10,6 +10,7 @@ use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::{Damage, Finding, fenced_by, transaction_of};
 use crate::playback::{Code, Playback, is_storage_loss};
 
+mod access;
 mod clauses;
 mod jobs;
 mod keys;
@@ -53,7 +54,7 @@ pub(crate) enum LinkKind {
     },
     /// An object or a client crashed.
     Crash,
-    /// A client read the same version of a key as this other one had.
+    /// A client read the same version of a key, or the same row, as this other one had.
     SharedRead(String),
     /// A client sent the same request again, although no fault made it.
     Repeat,
@@ -115,9 +116,10 @@ impl Cause {
                 search.updates(&search.with_rewrite(rule, &breach.changes));
                 search.repeated_effect(&breach.changes, rule.is_at_end);
                 search.faults_of_jobs();
-                search.interruptions(&breach.changes);
+                let requests = Vec::from_iter(breach.changes.iter().map(|at| search.origin(*at)));
+                search.interruptions(&requests);
                 search.outdated_copy(&breach.changes);
-                search.race(&breach.changes);
+                search.race(&requests);
             }
             Damage::Write(write) => {
                 let rivals = write.lost.iter().map(|update| update.index).chain(write.original);
@@ -166,7 +168,7 @@ impl Cause {
             DecisionRefused { transaction, .. } => search.transaction(transaction),
             kind if kind.is_update()
                 || fenced_by(event).is_some()
-                || Code::of(kind) == Code::Changed =>
+                || matches!(Code::of(kind), Code::Changed | Code::Unmatched | Code::Exists) =>
             {
                 let first = log.previous(index, TraceKind::is_update);
                 let first = first.filter(|first| search.is_resent_by(*first, index));
@@ -311,7 +313,7 @@ impl Search<'_> {
             let Some(trip) = self.log.trip(index) else { continue };
             let is_update = matches!(
                 trip.message.operation,
-                Verb::Write | Verb::Apply | Verb::Call | Verb::Confirm
+                Verb::Write | Verb::Modify | Verb::Apply | Verb::Call | Verb::Confirm
             );
             if is_update
                 && trip.result.is_none()
@@ -328,8 +330,8 @@ impl Search<'_> {
     fn with_rewrite(&self, rule: &StatedRule, changes: &[usize]) -> Vec<usize> {
         let is_write = |at: &usize| {
             let event = self.log.at(*at);
-            matches!(&event.kind, TraceKind::WriteApplied { key, .. }
-                if rule.fields().contains(&&(event.node.clone(), key.clone())))
+            let mut keys = access::values_written(&event.kind).into_keys();
+            keys.any(|key| rule.fields().contains(&&(event.node.clone(), key)))
         };
         let later = changes.last().map_or(self.end, |last| last + 1)..self.end;
         changes.iter().copied().chain(later.rev().find(is_write)).collect()
@@ -340,16 +342,15 @@ impl Search<'_> {
         let mut pending: Vec<(usize, _)> = Vec::new();
         for index in (self.start..self.end).filter(|_| rule.is_at_end) {
             let event = self.log.at(index);
-            let (TraceKind::WriteApplied { key, .. } | TraceKind::WriteRefused { key, .. }) =
-                &event.kind
-            else {
-                continue;
-            };
-            let write = (sender(event), (event.node.clone(), key.clone()));
-            if event.kind.is_update() {
-                pending.retain(|(_, rejected)| *rejected != write);
-            } else if rule.fields().contains(&&write.1) && pending.iter().all(|it| it.1 != write) {
-                pending.push((index, write));
+            for key in access::targets(&event.kind) {
+                let write = (sender(event), (event.node.clone(), key));
+                if event.kind.is_update() {
+                    pending.retain(|(_, rejected)| *rejected != write);
+                } else if rule.fields().contains(&&write.1)
+                    && pending.iter().all(|it| it.1 != write)
+                {
+                    pending.push((index, write));
+                }
             }
         }
         pending.into_iter().for_each(|(index, _)| self.add(index, LinkKind::Rejection));

@@ -185,6 +185,7 @@ fn changes_state(event: &TraceEvent, node: &NodeId) -> bool {
         // Redlock's harm is on a client, and lasts until a client next tries to lock.
         TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => node.is_client(),
         TraceKind::WriteApplied { .. }
+        | TraceKind::RowModified { .. }
         | TraceKind::OperationApplied { .. }
         | TraceKind::EffectPerformed { .. }
         | TraceKind::LeaseGranted { .. }

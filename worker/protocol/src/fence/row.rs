@@ -179,7 +179,7 @@ pub struct Select {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Modify {
-    /// What to do to the row.
+    /// What to do to the row. `set`, `add` and `insert` each take an object of values by column.
     pub change: Change,
     /// At most 16 conditions, which must all be true. An insert takes none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -156,6 +156,7 @@ ExperimentKind::Program => None,
 pub(super) fn is_write_result(kind: &TraceKind) -> bool {
     use TraceKind::*;
     kind.is_update()
+        || matches!(kind, RowRejected { statement, .. } if statement.change.is_some())
         || matches!(kind, WriteRefused { .. } | WriteRepeated { .. } | OperationRepeated { .. })
 }
 

@@ -9,7 +9,7 @@ use crate::wording::{literal, span};
 pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { to, summary, .. } => {
-            format!("Client {name} sends a request to {}: {summary}.", names.phrase(to))
+            format!("Client {name} sends a request to {}: {}.", names.phrase(to), literal(summary))
         }
         TraceKind::RequestDropped { to } => {
             format!("Client {name}'s request to {} is dropped.", names.phrase(to))
@@ -38,7 +38,11 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
             names.phrase(to)
         ),
         TraceKind::ReplyReceived { from, summary, .. } => {
-            format!("Client {name} gets a response from {}: {summary}.", names.phrase(from))
+            format!(
+                "Client {name} gets a response from {}: {}.",
+                names.phrase(from),
+                literal(summary)
+            )
         }
         TraceKind::ReplyDropped { from } => {
             format!(
@@ -121,7 +125,10 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
             format!("Client {name} gets {n_locked} of {n_servers} locks, short of a majority.")
         }
         TraceKind::ClientRefrained { summary } => {
-            format!("Client {name} skips a request because its own deadline has passed: {summary}.")
+            format!(
+                "Client {name} skips a request because its own deadline has passed: {}.",
+                literal(summary)
+            )
         }
         TraceKind::Noted(note) => match &note.marker {
             Marker::Follows { leader, lease } => {

@@ -48,6 +48,7 @@ pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
         ReadRefused { lease, key, presented, .. } => {
             (Verb::Read, json!({ "lease": lease, "token": presented, "key": key }))
         }
+        _ if let Some(statement) = kind.row_statement() => (operation(kind)?, json!(statement)),
         AccountOpened { balance } => (Verb::Open, json!({ "balance": balance })),
         PreparingRecorded { legs, .. } => (Verb::Run, json!({ "legs": legs })),
         Locked { value, ttl_ms, .. } => (Verb::Lock, json!({ "value": value, "ttl_ms": ttl_ms })),
@@ -57,7 +58,11 @@ pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
         }
         EffectPerformed { draft: Some(draft), .. }
         | EffectReplayed { draft: Some(draft), .. }
-        | EffectRefused { draft: Some(draft), .. } => (Verb::Confirm, json!({ "draft": draft })),
+        | DraftRetrieved { draft, .. }
+        | EffectRefused { draft: Some(draft), .. } => (operation(kind)?, json!({ "draft": draft })),
+        DraftProcessing { draft, settlement } => {
+            (Verb::Confirm, json!({ "draft": draft, "settlement": settlement }))
+        }
         EffectPerformed { action, amount, idempotency_key: key, .. }
         | EffectReplayed { action, amount, idempotency_key: key, .. }
         | EffectRefused { action: Some(action), amount, idempotency_key: key, .. } => (
@@ -88,6 +93,10 @@ pub fn outcome(kind: &TraceKind) -> Option<Code> {
         WriteRepeated { .. } | OperationRepeated { .. } | EffectReplayed { .. } => Code::Duplicate,
         DraftCreated { .. } => Code::Created,
         EffectsCounted { .. } => Code::Counted,
+        DraftProcessing { .. } => Code::Processing,
+        DraftRetrieved { .. } => Code::Retrieved,
+        RowSelected { .. } => Code::Selected,
+        RowModified { .. } => Code::Modified,
         ValueRead { .. } => Code::Value,
         ShardSealed { .. } => Code::Sealed,
         ShardOpened { .. } | AccountOpened { .. } => Code::Opened,

@@ -319,6 +319,8 @@ fn is_news(result: &TraceKind, trip: &ShownTrip<'_>) -> bool {
         // A lesson holds a vote where voting is its subject.
         VoteReceived { .. } | VoteIgnored { .. } => trip.number.is_some(),
         ValueRead { .. }
+        | RowSelected { .. }
+        | DraftRetrieved { .. }
         | EffectsCounted { .. }
         | LeaseRenewed { .. }
         | InquiryAnswered { .. }

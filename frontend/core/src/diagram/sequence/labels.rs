@@ -163,7 +163,14 @@ fn lost(name: &str, operation: &Verb, loss: Loss) -> String {
         // These labels can end with a token, a key or a draft, which is not what is lost.
         (
             Loss::Dropped,
-            Verb::Write | Verb::Claim | Verb::Release | Verb::Renew | Verb::Call | Verb::Confirm,
+            Verb::Write
+            | Verb::Modify
+            | Verb::Retrieve
+            | Verb::Claim
+            | Verb::Release
+            | Verb::Renew
+            | Verb::Call
+            | Verb::Confirm,
         ) => {
             format!("lost: {name}")
         }
@@ -258,7 +265,7 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
             (summary, params)
         }
     };
-    let RequestParams { token, key, value, op, legs, .. } = params;
+    let RequestParams { token, key, value, op, legs, change, .. } = params;
     // Token 0 means that the client has none.
     let token = token.filter(|token| token.get() > 0 && !snapshot.emphasis.names.hides_tokens);
     let with_token = |name: &str| match token {
@@ -279,6 +286,9 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
             )),
             None => with_token("write"),
         },
+        (Verb::Modify, _) if let Some(change) = change => with_token(&change.to_string()),
+        (Verb::Select, Some(RowRejected { .. })) => with_token("read"),
+        (Verb::Select, _) => "read".to_owned(),
         (Verb::Renew, _) if snapshot.emphasis.renews_to_check => "check (renew)".to_owned(),
         // The token of a read or a release matters only if the request goes wrong.
         (Verb::Read, Some(ReadRefused { .. }))

@@ -135,6 +135,7 @@ impl<'a> Context<'a, '_> {
             {
                 Tone::Fault
             }
+            kind if kind.is_settlement() => Tone::Plain,
             HoldCommitted { .. } if !is_result => Tone::Held,
             HoldAborted { .. } if trip.is_none() => return Some(routine()),
             LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => Tone::Plain,

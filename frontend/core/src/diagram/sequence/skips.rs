@@ -29,6 +29,7 @@ fn is_result(row: &Row<'_>) -> bool {
         Content::Note(_, Note::Expiry(_)) => true,
         Content::Note(_, Note::Event(event)) => {
             matches!(event.kind, TraceKind::LeaseExpired { .. } | TraceKind::KeyForgotten { .. })
+                || event.kind.is_settlement()
         }
         Content::Arrow(arrow) => {
             (arrow.part, arrow.call.operation) == (Part::Request, &Verb::Renew)

@@ -1,6 +1,6 @@
 //! A provider's labels and card in the diagram.
 
-use protocol::provider::{CHARGE, CHARGED, Provider, ProviderRecord, effect_text};
+use protocol::provider::{CHARGE, CHARGED, DraftStatus, Provider, ProviderRecord, effect_text};
 use protocol::trace::{Code, TraceKind};
 
 use crate::kinds::Place::{self, Note, Request, Response};
@@ -16,6 +16,12 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Opt
             format!(": {}", effect_text(action, *amount))
         }
         (Request, DraftCreated { draft, .. }) => format!(" · draft {draft}"),
+        (Request, DraftProcessing { .. }) => ": processing".to_owned(),
+        (Request, DraftRetrieved { status, .. }) => format!(": {}", status.as_str()),
+        (Note, EffectPerformed { action, amount, draft: Some(draft), .. }) => {
+            format!("draft {draft} succeeds: {}", effect_text(action, *amount))
+        }
+        (Note, DraftFailed { draft }) => format!("draft {draft} fails"),
         (Request, EffectsCounted { count, .. }) => format!(": {count}"),
         (Response, EffectReplayed { action, .. }) => {
             let verb = if action.as_str() == CHARGE { "charged" } else { "done" };
@@ -23,6 +29,7 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Opt
         }
         (Response, EffectRefused { outcome, .. }) => match outcome {
             Code::Conflict => "rejected: the key is in use",
+            Code::InProgress => "rejected: still processing",
             Code::Unknown => "rejected: no such draft",
             _ => "rejected: limit reached",
         }
@@ -65,7 +72,12 @@ pub(super) fn contents(record: Option<&ProviderRecord>) -> Card {
         [only] => card.add_either(format!("key {}", only.idempotency_key), "1 key", Tone::Plain),
         several => card.add(count(several.len(), "key"), Tone::Plain),
     }
-    let n_open = record.drafts.iter().filter(|draft| draft.count.is_none()).count();
+    let n_drafts = |status| record.drafts.iter().filter(|draft| draft.status() == status).count();
+    let n_processing = n_drafts(DraftStatus::Processing);
+    if n_processing > 0 {
+        card.add(format!("{n_processing} processing"), Tone::Warning);
+    }
+    let n_open = n_drafts(DraftStatus::RequiresConfirmation);
     if n_open > 0 {
         card.add_either(count(n_open, "unconfirmed draft"), count(n_open, "draft"), Tone::Plain);
     }

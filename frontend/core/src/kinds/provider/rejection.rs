@@ -27,6 +27,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
             let first = keys.find(|it| Some(&it.idempotency_key) == idempotency_key.as_ref())?;
             fact("first call with this key", effect_text(&first.action, first.amount))
         }
+        Code::InProgress => fact("status", "processing"),
         _ => fact("limit", "reached"),
     };
     Some((fact("request", effect_text(action, *amount)), stored))
@@ -50,7 +51,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "For 24 hours, a key stands for the call that first used it. A retry must repeat that \
              call unchanged.",
         ),
-        "once_per_draft" => {
+        "once_per_draft" | "settlement" => {
             ("drafts", "Confirming takes the ID of an existing draft, and has at most one effect.")
         }
         "limits" => ("limits", "A provider in a lab stores few keys, drafts and actions."),

@@ -1,9 +1,10 @@
 //! A resource's labels and card in the diagram.
 
-use protocol::fence::{Guard, Mark, Store};
+use protocol::fence::{Guard, Mark, Store, row_text};
 use protocol::trace::TraceKind;
 
 use super::rejected_write::{self, fenced};
+use super::row;
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Icon, Moment};
 use crate::playback::{Code, Names, Object, Resource, State, Tone};
@@ -43,7 +44,7 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, names: &Names) ->
             format!("stores {}", names.keyed_value(key.as_str(), *value))
         }
         (Note, StoreFailed { .. }) => "the store fails".to_owned(),
-        _ => return None,
+        _ => return row::label(place, event),
     })
 }
 
@@ -51,6 +52,9 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     let State::Resource(resource) = &object.state else { return Card::default() };
     let names = &moment.snapshot.emphasis.names;
     let latest = resource.last_write.as_ref().map(|(key, _)| key);
+    if resource.is_row && resource.values.is_empty() {
+        return row_card(resource, names);
+    }
     let mut stored: Vec<_> = resource.values.iter().collect();
     stored.sort_by_key(|(key, _)| Some(*key) != latest);
     let mut card = match stored.first() {
@@ -70,13 +74,16 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
             card.add_either("no fence on writes", "no fence", Tone::Plain);
         }
         Guard::None => card.add("no fence", Tone::Plain),
-        _ => add_fences(&mut card, resource),
+        guard => add_fences(&mut card, resource, guard),
     }
     if !resource.admitted.is_empty() {
         card.add_either("a write is not stored yet", "not stored yet", Tone::Warning);
     }
     for (key, other) in stored.iter().skip(1) {
         card.add(names.assignment(key, other.value), Tone::Plain);
+    }
+    for (name, value) in resource.row.iter().flatten() {
+        card.add(format!("{name} = {value}"), Tone::Plain);
     }
     match resource.store {
         Store::Table => card.add_either("external table", "table", Tone::Plain),
@@ -86,9 +93,29 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     card
 }
 
+/// The columns, starting with one that was just written. A row ignores the resource's rules, and has
+/// a fence only once it is claimed.
+fn row_card(resource: &Resource, names: &Names) -> Card {
+    let latest = resource.last_write.as_ref().map(|(name, _)| name.as_str());
+    let mut lines = Vec::new();
+    for (name, value) in resource.row.iter().flatten() {
+        let position = if Some(name.as_str()) == latest { 0 } else { lines.len() };
+        lines.insert(position, format!("{name} = {value}"));
+    }
+    let mut lines = lines.into_iter();
+    let first = lines.next().unwrap_or_else(|| row_text(resource.row.as_ref()));
+    let mut card = Card::new(first, Tone::Plain);
+    if !resource.marks.is_empty() && !names.hides_tokens {
+        card.icon = Some(Icon::Fence { is_open: false });
+        add_fences(&mut card, resource, Guard::Claimed);
+    }
+    lines.for_each(|line| card.add(line, Tone::Plain));
+    card
+}
+
 /// Says which tokens pass. Several fences are each named by their key or lease.
-fn add_fences(card: &mut Card, resource: &Resource) {
-    let sign = match resource.guard {
+fn add_fences(card: &mut Card, resource: &Resource, guard: Guard) {
+    let sign = match guard {
         Guard::Strict => '>',
         Guard::Claimed => '=',
         Guard::AtLeast | Guard::None => '≥',
@@ -99,7 +126,7 @@ fn add_fences(card: &mut Card, resource: &Resource) {
         fences if fences.iter().all(|fence| fence.high_water_mark == 0) => {
             card.add_either("fence: no token yet", "no token yet", Tone::Held)
         }
-        [only] if resource.guard == Guard::Claimed => {
+        [only] if guard == Guard::Claimed => {
             let token = short_token(only.high_water_mark);
             card.add_either(
                 format!("fence: only token {token}"),

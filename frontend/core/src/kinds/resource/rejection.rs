@@ -33,7 +33,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         TraceKind::WriteConflicted { write_id, .. } => {
             (fact("idempotency key", write_id), fact("first used with", "another write"))
         }
-        _ => return None,
+        _ => return super::row::facts(event),
     })
 }
 
@@ -187,6 +187,18 @@ pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<RuleInfo> {
              has acquired the lease since. This keeps stale holders out.",
             "Leader paper §5",
             "FC-27",
+        ),
+        ("row_statement", _) => (
+            "atomic statement",
+            "A statement checks the row and changes it in one step, or changes nothing.",
+            "Not in the papers",
+            "–",
+        ),
+        ("row_fence", _) => (
+            "claimed fencing tokens",
+            "A statement with a token runs only if that token made the latest claim.",
+            "Leader paper §5",
+            "C1",
         ),
         ("check_version", _) => (
             "version check",

@@ -10,7 +10,7 @@ use super::{Cause, Link, LinkKind, LockEnd, Mishap, sender};
 use crate::playback::trip::Trip;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Code, Names, Playback, is_storage_loss};
-use crate::wording::{capitalize, decision_name, dollars, message_name, round_span};
+use crate::wording::{capitalize, decision_name, dollars, message_name, quoted_row, round_span};
 
 /// A sentence has the latest clauses of a longer chain.
 const CLAUSES_MAX: usize = 4;
@@ -108,6 +108,19 @@ impl Link {
                     let value = names.keyed_value(key.as_str(), *value);
                     format!("{} stored {value} in {node}", client())
                 }
+                TraceKind::RowSelected { columns, .. } => {
+                    format!("{} read {} from {node}", client(), quoted_row(columns.as_ref()))
+                }
+                TraceKind::RowModified { after: None, .. } => {
+                    format!("{} deleted the row of {node}", client())
+                }
+                kind @ TraceKind::RowModified { .. } => {
+                    format!(
+                        "{} stored {} in {node}",
+                        client(),
+                        quoted_row(kind.stored_columns().as_ref())
+                    )
+                }
                 _ => String::new(),
             },
             LinkKind::Rejection => match Code::of(&event.kind) {
@@ -119,7 +132,7 @@ impl Link {
                 TraceKind::ValueRead { key, .. } => {
                     format!("{other} and {} both read `{key}` before either changed it", client())
                 }
-                _ => String::new(),
+                _ => format!("{other} and {} both read {node} before either changed it", client()),
             },
             LinkKind::ClockBack => format!("{}'s clock was set back", event.node.name()),
             LinkKind::Crash if event.node.is_client() => format!("{} crashed", event.node.name()),
@@ -146,11 +159,13 @@ fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -
         let (message, to) = (&trip.message, names.phrase(&trip.message.to));
         let noun = match &message.operation {
             Verb::Apply => "update",
+            Verb::Select => "read",
+            Verb::Modify => "write",
             Verb::Renew => "renewal",
             Verb::Confirm => "confirmation",
             Verb::Lock => "lock request",
             Verb::Acquire => "acquire request",
-            Verb::Create | Verb::Count => "request",
+            Verb::Create | Verb::Count | Verb::Retrieve => "request",
             other => other.as_str(),
         };
         match message.client() {

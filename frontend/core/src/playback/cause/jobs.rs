@@ -2,9 +2,11 @@
 
 use std::collections::HashSet;
 
+use protocol::fence::{Change, Column};
 use protocol::ids::NodeId;
-use protocol::trace::{JobTurn, TraceEvent, TraceKind};
+use protocol::trace::{JobTurn, TraceKind};
 
+use super::access::{Observation, values_read, values_written};
 use super::{LinkKind, Mishap, Search, mishap, sender};
 use crate::playback::Code;
 use crate::playback::intervals::IntervalKind;
@@ -58,31 +60,31 @@ impl Search<'_> {
     pub(super) fn outdated_copy(&mut self, changes: &[usize]) {
         let log = self.log;
         let Some(&copy) = changes.last() else { return };
-        let TraceKind::WriteApplied { key: own_key, value, .. } = &log.at(copy).kind else {
-            return;
-        };
-        let is_own = |at: &usize| sender(log.at(*at)) == sender(log.at(copy));
-        let source =
-            (self.start..copy).rev().filter(is_own).find_map(|at| match &log.at(at).kind {
-                TraceKind::ValueRead { key, value: found, .. } if *found == Some(*value) => {
-                    Some((at, key))
-                }
-                _ => None,
+        let copy_event = log.at(copy);
+        let change = copy_event.kind.row_statement().and_then(|it| it.change.as_ref());
+        // The resource computes a sum itself, and null is the absence of a value.
+        let mut copied = values_written(&copy_event.kind);
+        copied.retain(|_, value| *value != Column::Null && !matches!(change, Some(Change::Add(_))));
+        let is_own = |at: &usize| sender(log.at(*at)) == sender(copy_event);
+        for (own_key, value) in &copied {
+            let source = (self.start..copy).rev().filter(is_own).find_map(|at| {
+                let found = values_read(&log.at(at).kind).into_iter().find(|it| it.1 == *value);
+                Some((at, found?.0))
             });
-        let Some((read, key)) = source else { return };
-        let node = &log.at(read).node;
-        let is_rival = |at: &usize| {
-            log.at(*at).node == *node
-                && matches!(&log.at(*at).kind, TraceKind::WriteApplied { key: other, value: new, .. }
-                    if other == key && new != value)
-        };
-        // A copy onto its own source is a lost update, which has its own sentence.
-        if (node, key) != (&log.at(copy).node, own_key)
-            && let Some(rival) = (read..copy).rfind(is_rival)
-        {
-            self.add(read, LinkKind::Access);
-            self.add(rival, LinkKind::Access);
-            self.add(copy, LinkKind::Access);
+            let Some((read, key)) = source else { continue };
+            let node = &log.at(read).node;
+            let is_rival = |at: &usize| {
+                log.at(*at).node == *node
+                    && values_written(&log.at(*at).kind).get(&key).is_some_and(|new| new != value)
+            };
+            // A copy onto its own source is a lost update, which has its own sentence.
+            if (node, &key) != (&copy_event.node, own_key)
+                && let Some(rival) = (read..copy).rfind(is_rival)
+            {
+                self.add(read, LinkKind::Access);
+                self.add(rival, LinkKind::Access);
+                self.add(copy, LinkKind::Access);
+            }
         }
     }
 
@@ -104,36 +106,28 @@ impl Search<'_> {
             }
             return;
         }
+        let read = |at: usize| Observation::of(log.at(at));
         let reads = |client: &str, end: usize| {
             let is_own = |at: &usize| sender(log.at(*at)).as_deref() == Some(client);
-            Vec::from_iter(
-                (self.start..end).rev().filter(is_own).filter(|at| read(log.at(*at)).is_some()),
-            )
+            Vec::from_iter((self.start..end).rev().filter(is_own).filter(|at| read(*at).is_some()))
         };
         let earlier = reads(&one, first);
         let is_unchanged = |at: &usize| !self.has_written(*at, [&one, &other]);
         let shared = reads(&other, second).into_iter().filter(is_unchanged).find_map(|at| {
-            let twin = earlier.iter().find(|twin| read(log.at(**twin)) == read(log.at(at)))?;
+            let twin = earlier.iter().find(|twin| read(**twin) == read(at))?;
             Some(if *twin < at { (at, one.clone()) } else { (*twin, other.clone()) })
         });
         shared.into_iter().for_each(|(at, client)| self.add(at, LinkKind::SharedRead(client)));
     }
 
-    /// Whether either client has written a key, after the setup and before the event that reads it.
+    /// Whether either client has written a key or a row, after the setup and before the event that reads it.
     fn has_written(&self, index: usize, clients: [&String; 2]) -> bool {
         let log = self.log;
         let first_step = log.steps_before(index).first().map_or(index, |step| step.start);
-        let own = read(log.at(index)).map(|(object, key, _)| (object, key));
+        let Some(own) = Observation::of(log.at(index)) else { return false };
         log.slice(first_step.max(self.start)..index).any(|event| {
-            matches!(&event.kind, TraceKind::WriteApplied { key, .. }
-                if own == Some((event.node.name(), key.as_str())))
+            own.is_written_by(event)
                 && sender(event).is_some_and(|writer| clients.contains(&&writer))
         })
     }
-}
-
-/// The object, the key and the version that an event has read.
-fn read(event: &TraceEvent) -> Option<(&str, &str, u64)> {
-    let TraceKind::ValueRead { key, version, .. } = &event.kind else { return None };
-    Some((event.node.name(), key.as_str(), *version))
 }

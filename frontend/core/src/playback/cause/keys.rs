@@ -1,11 +1,23 @@
 //! Finds why an idempotency key or a draft did not stop a provider's second effect.
 
-use protocol::trace::TraceKind::{self, EffectPerformed, KeyForgotten};
+use protocol::trace::TraceKind::{self, DraftProcessing, EffectPerformed, KeyForgotten};
 
 use super::{LinkKind, Mishap, Search};
 use crate::wording::key_or_draft;
 
 impl Search<'_> {
+    /// The event of the request behind the change at `index`. For a settlement, that is the
+    /// confirmation that started it.
+    pub(super) fn origin(&self, index: usize) -> usize {
+        let EffectPerformed { draft: Some(own), is_settlement: true, .. } = self.log.at(index).kind
+        else {
+            return index;
+        };
+        let is_start =
+            |kind: &TraceKind| matches!(kind, DraftProcessing { draft, .. } if *draft == own);
+        self.log.previous(index, is_start).unwrap_or(index)
+    }
+
     /// Where the provider forgot the key that the effect at `index` used again.
     pub(super) fn key_expiry(&self, index: usize) -> Option<usize> {
         let EffectPerformed { idempotency_key: Some(key), .. } = &self.log.at(index).kind else {
@@ -32,6 +44,9 @@ impl Search<'_> {
         let mut effects = changes.iter().copied().rev().filter(|at| effect(*at).is_some());
         let Some(second) = effects.next() else { return };
         let Some(first) = effects.find(|at| effect(*at) == effect(second)) else { return };
+        // A draft that was confirmed first can settle last.
+        let is_swapped = self.origin(second) < self.origin(first);
+        let (first, second) = if is_swapped { (second, first) } else { (first, second) };
         // After a lost call, the rule may be broken by too few effects, whose keys rightly differ.
         let has_lost_call = self
             .links
@@ -41,11 +56,11 @@ impl Search<'_> {
             return;
         }
         // Another client can repeat the work, because the first never recorded it.
-        self.lost_response(first);
+        self.lost_response(self.origin(first));
         if key_of(&log.at(first).kind) == key_of(&log.at(second).kind) {
             return;
         }
-        let sent = log.trip(second).map_or(second, |trip| trip.message.sent);
+        let sent = log.trip(self.origin(second)).map_or(second, |trip| trip.message.sent);
         self.links.retain(|it| it.index != sent || !matches!(it.kind, LinkKind::Resend { .. }));
         self.add(sent, LinkKind::OtherKey { first, second });
     }

@@ -5,6 +5,7 @@ use protocol::trace::{TraceEvent, TraceKind, sender_of};
 use protocol::transaction::account::Account;
 
 use crate::playback::emphasis::{Consequence, Tone};
+use crate::playback::verdict::fenced_by;
 use crate::playback::{Code, Snapshot, State};
 use crate::wording::dollars;
 
@@ -46,6 +47,16 @@ pub(super) fn of(
                 }
                 _ => ("stale write blocked", "write blocked"),
             }
+        }
+        TraceKind::RowRejected { outcome, .. } => match outcome {
+            Code::Fenced => ("stale holder blocked", "token rejected"),
+            Code::NotClaimed => ("unclaimed token blocked", "token rejected"),
+            Code::Unmatched => ("conditional write rejected", "write blocked"),
+            Code::Exists => ("second insert prevented", "one row"),
+            _ => return None,
+        },
+        TraceKind::EffectRefused { outcome: Code::InProgress, .. } => {
+            ("duplicate has no effect", "processing")
         }
         TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => {
             ("stale holder blocked", "token rejected")
@@ -99,12 +110,7 @@ fn rejects_token(event: &TraceKind) -> bool {
 
 /// Whether the rejected request is from a lease's holder, with that lease's token.
 fn is_from_holder(event: &TraceEvent, snapshot: &Snapshot) -> bool {
-    let (TraceKind::ClaimRefused { presented, .. }
-    | TraceKind::ReadRefused { presented, .. }
-    | TraceKind::WriteRefused { presented, .. }) = &event.kind
-    else {
-        return false;
-    };
+    let Some((presented, _)) = fenced_by(event) else { return false };
     let Some(sender) = event.request.as_ref().and_then(sender_of) else { return false };
     snapshot.objects.iter().any(|object| {
         let State::Lease(lease) = &object.state else { return false };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::fence::{FenceRecord, Guard, Mark, Store, Stored};
+use protocol::fence::{Columns, FenceRecord, Guard, Mark, Store, Stored};
 use protocol::rules::RuleValue;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
@@ -16,7 +16,10 @@ pub struct Resource {
     /// By scope: `lease/orders` or `key/balance`.
     pub marks: BTreeMap<String, Mark>,
     pub values: BTreeMap<String, Stored>,
-    /// The most recently written key, and the index of that event.
+    pub row: Option<Columns>,
+    /// Whether any request has used the row, which need not exist.
+    pub is_row: bool,
+    /// The most recently written key or column, and the index of that event.
     pub last_write: Option<(String, usize)>,
     /// Writes that passed the token check but are not stored yet.
     pub admitted: Vec<MessageId>,
@@ -30,17 +33,25 @@ impl Resource {
             store: store(rules),
             marks: BTreeMap::new(),
             values: BTreeMap::new(),
+            row: None,
+            is_row: false,
             last_write: None,
             admitted: Vec::new(),
         }
     }
 
     pub(super) fn apply(&mut self, index: usize, event: &TraceEvent) {
+        self.is_row |= event.kind.row_statement().is_some();
         match (&event.kind, &event.request) {
             (TraceKind::WriteAdmitted { .. }, Some(id)) => self.admitted.push(id.clone()),
             (TraceKind::WriteApplied { key, .. }, id) => {
                 self.admitted.retain(|admitted| Some(admitted) != id.as_ref());
                 self.last_write = Some((key.to_string(), index));
+            }
+            (TraceKind::RowModified { statement, .. }, _)
+                if let Some(change) = &statement.change =>
+            {
+                self.last_write = change.operands().first().map(|it| (it.0.to_string(), index));
             }
             (TraceKind::RulesChanged { rules, .. }, _) => {
                 self.guard = guard(rules);
@@ -54,6 +65,7 @@ impl Resource {
     pub(super) fn restore(&mut self, record: &FenceRecord) {
         self.marks.clone_from(&record.marks);
         self.values.clone_from(&record.values);
+        self.row.clone_from(&record.row);
     }
 }
 

@@ -114,6 +114,7 @@ pub(crate) fn fenced_by(event: &TraceEvent) -> Option<(FencingToken, FencingToke
         | TraceKind::ReadRefused { presented, high_water_mark, .. } => {
             Some((*presented, *high_water_mark))
         }
+        TraceKind::RowRejected { statement, fence, .. } => statement.token.zip(*fence),
         _ => None,
     }
 }

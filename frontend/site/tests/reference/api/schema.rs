@@ -44,7 +44,10 @@ impl Schemas<'_> {
         let values: Vec<_> =
             constants.chain(items(&schema["enum"])).filter_map(Json::as_str).collect();
         if (1..=LIST_MAX).contains(&values.len()) {
-            return code_list(values);
+            // An externally tagged enum can also have variants with data.
+            let tags = variants.iter().flat_map(|variant| entries(&variant["properties"]));
+            let objects = Vec::from_iter(tags.map(|(tag, _)| format!("{{{tag}}}")));
+            return code_list(objects.iter().map(String::as_str).chain(values));
         }
         let fields: Vec<_> = entries(&schema["properties"])
             .map(|(name, field)| {

@@ -869,6 +869,15 @@ impl TraceKind {
         }
     }
 
+    /// The columns that a `RowModified` event has stored, with their new values. `None` for a
+    /// delete, and for any other event.
+    pub fn stored_columns(&self) -> Option<Columns> {
+        let Self::RowModified { statement, after, .. } = self else { return None };
+        let (named, mut after) = (statement.change.as_ref()?.operands(), after.clone()?);
+        after.retain(|name, _| named.iter().any(|(own, _)| *own == name));
+        Some(after)
+    }
+
     /// The parameters of a `RequestSent` event; `None` for any other event.
     pub fn request_params(&self) -> Option<&RequestParams> {
         if let Self::RequestSent { params, .. } = self { Some(params) } else { None }

@@ -117,6 +117,25 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             "{node} applied {client}'s operation to its own latest state. It orders its own \
              operations, but knows nothing about other objects."
         ),
+        RowSelected { .. } => {
+            format!("{client} read {node}. That is a copy, which a later write won't update.")
+        }
+        RowModified { statement, .. } if statement.filters.is_empty() => format!(
+            "{client}'s statement had no filter, so {node} applied it without comparing any column."
+        ),
+        RowModified { .. } => format!(
+            "{client}'s filters were true. {} checked them and changed the row in one atomic step.",
+            capitalize(&node)
+        ),
+        DraftProcessing { .. } => {
+            format!("{node} accepted {client}'s confirmation, but the payment can still fail.")
+        }
+        _ if kind.is_settlement() => {
+            format!("{node} finished processing the draft. It notifies no client of the result.")
+        }
+        DraftRetrieved { .. } => {
+            format!("{client} saw the draft's status at {node}, which can change right after.")
+        }
         EffectPerformed { draft: Some(draft), .. } => format!(
             "{client} was the first to confirm draft {draft}, so it took effect. Confirming it \
              again would change nothing."

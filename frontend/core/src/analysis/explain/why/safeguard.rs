@@ -69,14 +69,18 @@ fn check(history: History<'_>, index: usize) -> Option<Answer> {
              It keeps a key for 24 hours."
         ))
         .citing(original(id)),
+        (RowRejected { filter: Some(filter), .. }, _) => Answer::new(format!(
+            "{client}'s write was conditional on `{}`, which was false when {object} checked it.",
+            literal(&filter.to_string())
+        ))
+        .citing(history.previous(index, TraceKind::is_update)),
         (WriteRefused { .. }, Code::Changed) => Answer::new(format!(
             "{client}'s write was conditional on a version that is not the current one, so \
              {object} rejected it."
         ))
         .citing(history.previous(index, TraceKind::is_update)),
-        (WriteRefused { .. }, Code::Fenced) | (ClaimRefused { .. } | ReadRefused { .. }, _) => {
-            fenced(history, index)?
-        }
+        (WriteRefused { .. } | RowRejected { .. }, Code::Fenced)
+        | (ClaimRefused { .. } | ReadRefused { .. }, _) => fenced(history, index)?,
         (LeaseRefused { holder, has_lapsed: false, .. }, _) => Answer::new(format!(
             "{} still held {lease}, so {client}'s request was rejected. A lease has one \
              holder until it is released or expires.",

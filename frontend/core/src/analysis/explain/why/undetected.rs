@@ -35,7 +35,9 @@ fn retry(history: History<'_>, second: usize) -> Option<Answer> {
     let first = history.own_change_before(second)?;
     let lost = history.lost_response(first)?;
     let key = match history.kind(second) {
-        WriteApplied { write_id: None, .. } | OperationApplied { op_id: None, .. } => "no",
+        WriteApplied { write_id: None, .. }
+        | OperationApplied { op_id: None, .. }
+        | RowModified { .. } => "no",
         _ => "a new",
     };
     let answer = Answer::new(format!(
