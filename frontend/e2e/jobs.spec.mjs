@@ -1,4 +1,4 @@
-// A user's own job: its search, and its controls on the stage. lessons/script tests the language.
+// A user's own model: its search, and its controls on the stage. lessons/script tests the language.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -10,8 +10,9 @@ import { fragmentOf, savedScenarios } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const manual = readFileSync(new URL("../../docs/jobs.md", import.meta.url), "utf8");
-const [BROKEN, FIXED_JOB] = [...manual.matchAll(/```text\n(.*?)```/gs)].map((match) => match[1]);
-const FIXED = BROKEN.split("job bill")[0] + FIXED_JOB;
+const [BROKEN, FIXED_JOB] = [...manual.matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
+const FUNCTION = /async function bill.*?\n}\n/s;
+const FIXED = BROKEN.replace(FUNCTION, FIXED_JOB);
 
 async function open(page, script) {
   await page.goto(`/lab#${fragmentOf(script)}`);
@@ -38,11 +39,11 @@ test("a search plays a failing run live, which survives a reload, and a fix then
     await page.reload();
     await isBroken();
 
-    await editor.fill((await editor.inputValue()).replace(/job bill\n.*?\n\n/s, `${FIXED_JOB}\n`));
+    await editor.fill((await editor.inputValue()).replace(FUNCTION, FIXED_JOB));
     await search();
     await result.getByText("The rule holds, within these bounds.").waitFor();
     assert.match(await result.innerText(), /every order of 2 clients.*lost or late messages.*left out lost locks/s);
-    assert.equal(await editor.inputValue(), FIXED);
+    assert.equal(await editor.inputValue(), `model\n${FIXED}end model\n`);
     await editor.fill(BROKEN);
     await result.getByText("The rule holds").waitFor({ state: "hidden" });
   }));
@@ -50,7 +51,7 @@ test("a search plays a failing run live, which survives a reload, and a fix then
 test("a search keeps the user's own steps", () =>
   browser.visit({}, async (page) => {
     const { result, editor, search } = await open(page, BROKEN);
-    const own = `${BROKEN}\nstep mine "My step"\n  worker-1 next\n`;
+    const own = `model\n${BROKEN}end model\n\nstep mine "My step"\n  A next\n`;
     await editor.fill(own);
     await search();
     await result.getByText("breaks").waitFor();
@@ -62,8 +63,8 @@ test("a search keeps the user's own steps", () =>
 
 test("a long search shows its progress, and Cancel leaves no verdict", () =>
   browser.visit({}, async (page) => {
-    const reads = "  read invoices payment\n".repeat(12);
-    const large = FIXED.replace("worker-2", "worker-2 worker-3").replace("  confirm", `${reads}  confirm`);
+    const reads = "  await invoice.read();\n".repeat(12);
+    const large = FIXED.replace("B: bill", "B: bill, C: bill").replace("  let draft", `${reads}  let draft`);
     const { result, search } = await open(page, large);
     await search();
     await result.getByText(/states so far/).waitFor();
@@ -72,15 +73,15 @@ test("a long search shows its progress, and Cancel leaves no verdict", () =>
     await result.getByRole("button", { name: "Search for a failure" }).waitFor();
   }));
 
-test("a job that can't be searched says why", () =>
+test("a model that can't be searched says why", () =>
   browser.visit({}, async (page) => {
     const { result, editor, search } = await open(page, BROKEN);
-    await editor.fill(BROKEN.replace("charge stripe", "chrage stripe"));
+    await editor.fill(BROKEN.replace("await invoice.read", "await invocie.read").replace("await stripe", "stripe"));
     await search();
-    await page.getByTestId("script-problem").getByText("did you mean charge?").waitFor();
-    await editor.fill(BROKEN.replace(/^rule .*\n/m, ""));
+    await page.getByTestId("script-problem").getByText(/Line 10: .*did you mean `invoice`.*Line 12: .*put `await`/s).waitFor();
+    await editor.fill(BROKEN.replace(/^rule.*\n/m, ""));
     await search();
-    await result.getByText("The script has no rule").waitFor();
+    await result.getByText("The model has no rule").waitFor();
   }));
 
 test("a pause in a gap and the cards' Step buttons charge the invoice twice", () =>
@@ -89,14 +90,14 @@ test("a pause in a gap and the cards' Step buttons charge the invoice twice", ()
     const press = async (name) => {
       await page.getByRole("button", { name, disabled: false }).click();
     };
-    await press("Pause worker-1 before line 4: charge");
+    await press("Pause A before line 12: charge");
     await page.getByRole("region", { name: "Code" }).getByText("paused here").waitFor();
-    for (const verb of ["lock", "read", "charge"]) await press(`Step worker-2: ${verb}`);
-    await page.getByRole("button", { name: "Step worker-2: write" }).waitFor();
-    await page.getByRole("region", { name: "Diagram" }).getByRole("button", { name: "Resume worker-1" }).click();
-    await press("Step worker-1: charge");
+    for (const verb of ["lock", "read", "charge"]) await press(`Step B: ${verb}`);
+    await page.getByRole("button", { name: "Step B: write" }).waitFor();
+    await page.getByRole("region", { name: "Diagram" }).getByRole("button", { name: "Resume A" }).click();
+    await press("Step A: charge");
     await page.getByTestId("stake").getByText("✕ Broken: One charge per invoice").waitFor();
-    assert.match(await editor.inputValue(), /worker-1 continue to 4\n\s+pause worker-1/);
+    assert.match(await editor.inputValue(), /A continue to 12\n\s+pause A/);
   }));
 
 const modeled = (name) =>
@@ -128,7 +129,7 @@ test("a rule that no run tested is inconclusive", () =>
     const { result, search } = await open(page, modeled("charge-that-never-runs"));
     await search();
     await result.getByText("The search is inconclusive.").waitFor();
-    assert.match(await result.innerText(), /No run tested “One charge”.*Line 9, charge stripe amount=49, never ran/s);
+    assert.match(await result.innerText(), /No run tested “One charge”.*Line 9, await stripe.charge\(49\);, never ran/s);
   }));
 
 test("a damaged download of the search says what to do, and the next search works", () =>
@@ -146,19 +147,19 @@ test("a damaged download of the search says what to do, and the next search work
     await result.getByText("breaks").waitFor();
   }));
 
-test("the card payment's lesson ends in the sandbox, where its job holds until it overwrites the stored ID", () =>
+test("the card payment's lesson ends in the sandbox, where its function holds until it overwrites the stored ID", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("charge-a-card-once")).last);
     await lesson.runToEnd();
-    await page.getByRole("link", { name: "Open your job in the sandbox" }).click();
+    await page.getByRole("link", { name: "Open your function in the sandbox" }).click();
     const [result, editor] = [page.getByTestId("job-search"), page.getByTestId("script")];
     const search = () => result.getByRole("button", { name: "Search for a failure" }).click();
     await search();
     await result.getByText("The rules hold, within these bounds.").waitFor();
     const script = await editor.inputValue();
-    assert.equal(script.match(/^.*job bill/gm).join(), "job bill");
-    await editor.fill(script.replace("payment=draft if=read", "payment=draft"));
+    assert.equal(script.match(/^.*model$/gm).join(), "model,end model");
+    await editor.fill(script.replace("{ where: { id: null } }", "{}"));
     await search();
     await result.getByText("breaks “One charge per invoice”").waitFor();
   }));

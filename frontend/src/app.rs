@@ -22,7 +22,7 @@ use crate::pages::room::{
 };
 use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
-use crate::running;
+use crate::{compiler, running};
 
 #[component]
 pub(crate) fn App() -> impl IntoView {
@@ -54,9 +54,9 @@ fn lesson_page(path: &str) -> AnyView {
 
 fn room_page(path: &str) -> AnyView {
     match segments(path)[..] {
-        [_] | [_, DEMO] => view! { <RoomsPage /> }.into_any(),
-        [_, TALK] => talk_page(),
-        [_, TALK, "script"] => script_page(),
+        [_] | [_, DEMO] => compiler::before(|| view! { <RoomsPage /> }.into_any()),
+        [_, TALK] => compiler::before(talk_page),
+        [_, TALK, "script"] => compiler::before(script_page),
         [_, code, "lead"] => view! { <RemotePage code=code.to_lowercase() /> }.into_any(),
         [_, code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
         [_, code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
@@ -67,7 +67,7 @@ fn room_page(path: &str) -> AnyView {
 fn tool_page(path: &str) -> AnyView {
     match segments(path)[..] {
         ["break"] => view! { <ModelCheckerPage /> }.into_any(),
-        ["lab"] => view! { <SandboxPage /> }.into_any(),
+        ["lab"] => compiler::before(|| view! { <SandboxPage /> }.into_any()),
         ["embed"] => view! { <EmbedPage /> }.into_any(),
         ["progress"] => view! { <ProgressPage /> }.into_any(),
         ["schedule"] => view! { <SchedulePage /> }.into_any(),
@@ -90,6 +90,7 @@ fn keep_first_pages_whole() {
         load!(room, lesson_page => Lesson).boxed_local(),
         load!(panels, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
         load!(challenge, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
+        load!(compiler, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
         load!(tools, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
     )));
 }

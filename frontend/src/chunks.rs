@@ -12,6 +12,7 @@
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
+//! | `compiler` | the TypeScript compiler, for pages that take a user's model |
 //!
 //! A development build is one file, so loading always succeeds.
 

@@ -19,6 +19,7 @@ mod loading;
 mod browser;
 mod chunks;
 mod client;
+mod compiler;
 mod components;
 mod figure;
 mod inspector;

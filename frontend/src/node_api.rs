@@ -39,6 +39,7 @@ fn verdict(log: &str) -> Result<String, JsError> {
 }
 
 async fn run(text: &str, variant: &str) -> RunResult {
+    crate::compiler::load_for(text).await;
     let script = script::parse(text).map_err(|error| error.to_string())?;
     let created =
         api::create_lab(script.preset(variant)).await.map_err(|error| error.to_string())?;

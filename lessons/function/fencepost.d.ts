@@ -9,13 +9,53 @@ declare module "fencepost" {
     readonly code: string;
   }
 
-  export interface UpdateOptions<Columns> {
-    /** Throws, and changes nothing, unless the row has these values. */
-    where?: Partial<Columns>;
-    /** Throws, and changes nothing, unless this fencing token has the row's claim. */
-    token?: number;
+  export interface AcquireOptions {
+    /** If false, the call throws when the lease is taken or the request times out. */
+    wait?: boolean;
+    /** Renews the lease after each third of its TTL, until its release or the function's next run. */
+    watchdog?: boolean;
     /** An idempotency key. */
     key?: string;
+    /** How long no client is granted the lease after it has expired. */
+    lockDelayMs?: number;
+  }
+
+  export interface Fence {
+    /** Throws, and changes nothing, unless this fencing token has the latest claim. */
+    token?: number;
+    /** The lease that granted the token, if the model has several. */
+    lease?: Lease;
+  }
+
+  export interface ClaimOptions {
+    lease?: Lease;
+    /** The number of storage losses that the client knows of. */
+    afterLoss?: number;
+  }
+
+  /** What each column must be, or how it must compare. */
+  export type Where<Columns> = {
+    [Name in keyof Columns]?: Columns[Name] | Partial<Record<"not" | "lt" | "lte" | "gt" | "gte", Columns[Name]>>;
+  };
+
+  export interface WriteOptions extends Fence {
+    /** Throws `changed` unless the key still has this version. */
+    version?: number;
+    /** An idempotency key. */
+    key?: string;
+    /** What a retry with that key has to repeat, in place of the value. */
+    operation?: string;
+    /** The write's sequence number within its grant. */
+    seq?: number;
+  }
+
+  export interface CounterOptions {
+    /** An idempotency key. */
+    key?: string;
+    /** The epoch of the client's shard map. */
+    epoch?: number;
+    /** The client's sequence number. */
+    seq?: number;
   }
 
   export interface Draft {
@@ -29,13 +69,15 @@ declare module "fencepost" {
     atEnd?: boolean;
   }
 
+  export type Fault = "pause" | "lost-message" | "crash" | "key-expiry" | "slow-payment" | "lost-lock" | "duplicate" | "outage";
+
   export interface Lease {
-    /** Waits for the lease, and returns its fencing token. A watchdog renews it until its release. */
-    acquire(ttlMs: number, options?: { watchdog?: boolean }): Promise<number>;
-    /** Extends the lease. Throws if it has been lost. */
+    /** Waits for the lease, and returns its fencing token. */
+    acquire(ttlMs: number, options?: AcquireOptions): Promise<number>;
+    /** Extends the lease. Throws `lost` if it has ended. */
     renew(token: number, ttlMs: number): Promise<void>;
-    /** Ends the lease, if the token is still current. */
-    release(token: number): Promise<void>;
+    /** Ends the lease. Returns false if it had already ended. */
+    release(token: number): Promise<boolean>;
   }
 
   /** A lock with a TTL and a fencing token, which can be renewed. */
@@ -43,52 +85,68 @@ declare module "fencepost" {
 
   export interface LockServer {
     /** Waits for the lock, by repeating `SET key value NX PX ttl`. */
-    lock(ttlMs: number): Promise<void>;
-    /** Deletes the lock, if it still has this client's value. */
-    unlock(): Promise<void>;
+    lock(ttlMs: number, options?: { wait?: boolean; value?: string }): Promise<void>;
+    /** Deletes the lock, and returns true, if it still has this client's value. */
+    unlock(options?: { value?: string }): Promise<boolean>;
   }
 
   /** A lock with a TTL and no token, as in Redis. */
   export function lockServer(): LockServer;
 
   export interface Row<Columns> {
-    /** `SELECT * FROM t WHERE id = …` */
-    read(options?: { token?: number }): Promise<Columns>;
-    /** `UPDATE t SET a = …, b = …` */
-    write(values: Partial<Columns>, options?: UpdateOptions<Columns>): Promise<void>;
-    /** `UPDATE t SET a = a + …` */
-    add(amounts: Partial<Columns>, options?: UpdateOptions<Columns>): Promise<void>;
-    /** `INSERT INTO t …`. Throws if the row exists. */
-    insert(values: Columns): Promise<void>;
-    /** `DELETE FROM t WHERE id = …` */
-    delete(options?: UpdateOptions<Columns>): Promise<void>;
-    /** `UPDATE t SET token = … WHERE id = … AND token <= …` */
-    claim(token: number): Promise<void>;
+    /** `SELECT * FROM t WHERE id = …`. Throws `not_found`. */
+    read(options?: Fence): Promise<Columns>;
+    /** Like `read`, but a missing row is `null`. */
+    find(options?: Fence): Promise<Columns | null>;
+    /** `UPDATE t SET a = …, b = … RETURNING *`. Throws `unmatched` or `not_found`. */
+    write(values: Partial<Columns>, options?: Fence & { where?: Where<Columns> }): Promise<Columns>;
+    /** `UPDATE t SET a = a + … RETURNING *`. Throws as `write` does. */
+    add(amounts: Partial<Columns>, options?: Fence & { where?: Where<Columns> }): Promise<Columns>;
+    /** `INSERT INTO t … RETURNING *`, with the declared values as defaults. Throws `exists`. */
+    insert(values: Partial<Columns>, options?: Fence): Promise<Columns>;
+    /** `DELETE FROM t WHERE id = …`. Throws as `write` does. */
+    delete(options?: Fence & { where?: Where<Columns> }): Promise<void>;
+    /** `UPDATE t SET token = … WHERE id = … AND token <= …`. Throws `fenced`. */
+    claim(token: number, options?: ClaimOptions): Promise<void>;
   }
 
   /** One row of a database. Each call is one atomic statement. */
-  export function row<Columns extends Record<string, Column>>(columns: Columns): Row<Columns> & Readonly<Columns>;
+  export function row<Columns extends Record<string, Column>>(columns: Columns, options?: { exists?: boolean }): Row<Columns> & Readonly<Columns> & { readonly exists: boolean };
 
-  export interface Counter {
-    /** Adds atomically, as `INCRBY` does. */
-    add(amount: number, options?: { key?: string }): Promise<number>;
+  export interface Resource<Key> {
+    /** Reads one key with its version, as etcd's `get` does. */
+    read(name: Key, options?: Fence): Promise<{ value: number; version: number }>;
+    /** Writes one key, as etcd's `put` does. */
+    write(name: Key, value: number, options?: WriteOptions): Promise<void>;
+    /** Fences off every lower token, for all keys. Throws `fenced`. */
+    claim(token: number, options?: ClaimOptions): Promise<void>;
   }
 
-  /** A number that is only ever added to. */
-  export function counter(value?: number): Counter & { readonly value: number };
+  /** A store of numbers by key, each with a version for compare-and-swap. */
+  export function resource<Key extends string>(values: Record<Key, number>, options?: { fenced?: boolean }): Resource<Key> & Readonly<Record<Key, number>>;
+
+  export interface Counter<Key> {
+    /** Adds atomically, as `HINCRBY` does. */
+    add(name: Key, amount: number, options?: CounterOptions): Promise<void>;
+    /** Overwrites a value, as `HSET` does. */
+    set(name: Key, value: number, options?: CounterOptions): Promise<void>;
+  }
+
+  /** Numbers by key, which a request adds to without reading them. */
+  export function counter<Key extends string>(values: Record<Key, number>): Counter<Key> & Readonly<Record<Key, number>>;
 
   export interface Provider {
     /** Charges a card. A key lasts for a day. */
     charge(amount: number, options?: { key?: string }): Promise<void>;
     /** Performs any other effect, such as an email. */
-    call(action: string, options?: { key?: string }): Promise<void>;
+    call(action: string, options?: { key?: string; amount?: number }): Promise<void>;
     /** Looks up how often an effect has happened. */
     count(action?: string): Promise<number>;
-    /** Creates a draft payment, and returns its ID. */
-    create(amount: number): Promise<number>;
+    /** Creates a draft payment, like a PaymentIntent, and returns its ID. */
+    create(amount?: number, options?: { action?: string }): Promise<number>;
     /** Looks up a draft's status. */
     retrieve(id: number): Promise<Draft>;
-    /** Charges a draft. Throws on a second confirmation. */
+    /** Charges a draft, or leaves it `processing`. A second one throws `duplicate` or `in_progress`. */
     confirm(id: number): Promise<Draft>;
   }
 
@@ -101,11 +159,14 @@ declare module "fencepost" {
   /** States what must be true of the stored values. */
   export function rule(title: string, holds: () => boolean, options?: RuleOptions): void;
 
+  /** Names the faults that the search injects, in place of the usual ones. */
+  export function faults(kinds: Fault[]): void;
+
   /** Works for this long, while the client's locks run down. */
   export function sleep(ms: number): Promise<void>;
 
   /** States what must be true of the values that a client has seen. */
-  export function assert(condition: unknown, message: string): asserts condition;
+  export function assert(condition: unknown, title: string): asserts condition;
 
   /** 1000 milliseconds. */
   export const SECONDS: number;

@@ -51,6 +51,10 @@ pub struct Lesson {
     pub sources: Vec<SourceLink>,
     /// The script.
     pub script: String,
+    /// The JSON of the scripts' [compiled models](script::compiler::preload), if they have any. It stays
+    /// text, so that only such a lesson loads the code that reads it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub models: Option<String>,
     /// An optional second script, whose steps are measured instead of animated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measure: Option<String>,

@@ -102,7 +102,7 @@ impl Course {
         let (mut guide, mut safeguards) = (PresenterGuide::default(), BTreeMap::new());
         for (source, lesson) in sources.iter().zip(&mut lessons) {
             let in_lesson = |problem| Problems(vec![format!("{}: {problem}", source.slug)]);
-            let page = Page::parse(&source.markdown).map_err(in_lesson)?;
+            let page = Page::of(source).map_err(in_lesson)?;
             short_versions.extend(present(lesson, source, &page, &mut guide).map_err(in_lesson)?);
             safeguards.insert(source.slug.to_owned(), page.safeguards);
         }
@@ -251,7 +251,7 @@ fn json<T: serde::Serialize>(value: &T) -> Result<String, Problems> {
 /// Compiles and validates one lesson, or returns all of its problems.
 pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let script = parse(&source.script).map_err(|error| vec![error.to_string()])?;
-    let page = Page::parse(&source.markdown).map_err(|error| vec![error])?;
+    let page = Page::of(source).map_err(|error| vec![error])?;
     let mut renderer = Renderer::for_course();
     let mut lesson = assemble(source, &script, &page, &mut renderer);
     lesson.sources = source_links(&page, &mut renderer);
@@ -270,6 +270,13 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
         lesson.measure.iter().flat_map(|measure| simulate::problems("measure", parse(measure))),
     );
     if problems.is_empty() { Ok(lesson) } else { Err(problems) }
+}
+
+/// The JSON of the models in a lesson's scripts, if it has any.
+fn compiled_models(source: &Source) -> Option<String> {
+    let scripts = [&source.script].into_iter().chain(&source.attempts).flat_map(|text| parse(text));
+    let models = Vec::from_iter(scripts.flat_map(|script| script.compiled_models()));
+    serde_json::to_string(&models).ok().filter(|_| !models.is_empty())
 }
 
 fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Renderer) -> Lesson {
@@ -293,6 +300,7 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         paper: front_matter.paper.clone(),
         claims: front_matter.claims.clone(),
         script: source.script.clone(),
+        models: compiled_models(source),
         measure: source.measure.clone(),
         ..Lesson::default()
     }

@@ -114,7 +114,8 @@ impl Playback {
     /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
     pub fn for_script(script: &Script, variant: &str) -> Self {
         let mut log = Self::new(script.preset(variant));
-        log.checkers = Checkers::with(&script.named_invariants(variant));
+        log.checkers =
+            Checkers::with(&script.named_invariants(variant)).with_judge(script.judge(variant));
         let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
         for line in lines.filter(|line| line.only.includes(variant)) {
             if let Command::Client { action, .. } = &line.command
@@ -236,7 +237,7 @@ impl Playback {
         let initial = self.checkpoints[0].clone();
         let mut prefix =
             Self { checkpoints: vec![initial.clone()], latest: initial, ..Self::default() };
-        prefix.checkers = Checkers::with(invariants);
+        prefix.checkers = Checkers::with(invariants).with_judge(self.checkers.judge());
         self.entries.iter().take(n_events).for_each(|entry| prefix.push(Arc::clone(&entry.event)));
         prefix
     }

@@ -57,6 +57,7 @@ fn search<M: Replayable>(scope: &DedicatedWorkerGlobalScope, model: M, invariant
 }
 
 fn search_jobs(scope: &DedicatedWorkerGlobalScope, request: &script::search::Request) {
+    script::compiler::preload(request.models.clone());
     let script = script::parse(&request.script).map_err(|error| error.to_string());
     let script = script.as_ref().map_err(String::clone);
     let mut search = script.and_then(|script| Search::new(script, &request.variant));

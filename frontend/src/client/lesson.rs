@@ -4,6 +4,7 @@ use lessons::lesson::Lesson;
 
 use super::api::{self, ApiError};
 use super::retry::Retry;
+use crate::compiler;
 
 /// The URL that opens a lesson at a step.
 pub(crate) fn step_url(slug: &str, variant: &str, step: &str) -> String {
@@ -20,9 +21,14 @@ pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
         other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
         other => other.to_string(),
     })?;
-    parse(&text).map_err(|error| error.to_string())
+    parse(&text).await.map_err(|error| error.to_string())
 }
 
-pub(crate) fn parse(text: &str) -> Result<Lesson, ApiError> {
-    protocol::json::from_str(text).map_err(api::malformed)
+/// Parses a lesson's file, and makes its models known.
+pub(crate) async fn parse(text: &str) -> Result<Lesson, ApiError> {
+    let lesson: Lesson = protocol::json::from_str(text).map_err(api::malformed)?;
+    if let Some(models) = &lesson.models {
+        compiler::preload(models).await.map_err(api::malformed)?;
+    }
+    Ok(lesson)
 }

@@ -66,7 +66,7 @@ impl Material {
         }
         match api::file(&lesson_file(slug)).await {
             Err(error) if error.is_gone() => {}
-            loaded => self.lessons.push(lesson::parse(&loaded?)?),
+            loaded => self.lessons.push(lesson::parse(&loaded?).await?),
         }
         Ok(())
     }

@@ -132,6 +132,9 @@ impl Session {
                 (Runner::new(script, &variant, Rc::clone(driver)), n_steps, is_hidden)
             }
         };
+        if runner.has_lost_job() {
+            return Err(Failure::Unusable("The lab's log doesn't match its model.".to_owned()));
+        }
         if let Some(start_recording) = self.shell.read_value().start_recording {
             start_recording(&mut runner);
         }

@@ -96,7 +96,9 @@ async fn read(text: String, pause: &impl Pause) -> Result<ImportedFile, String> 
     // An unfinished script has some valid line. A transcript or a Mermaid diagram has none.
     let is_valid = |line: &str| !line.trim().is_empty() && script::parse(line).is_ok();
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
-    if !script::lines(&text).any(|line| has_clients(line) || is_valid(line)) {
+    if !script::needs_compiler(&text)
+        && !script::lines(&text).any(|line| has_clients(line) || is_valid(line))
+    {
         return Err(
             "This file is not a script: it has no “clients” line, such as “clients A B”. The \
              sandbox opens scripts, recordings and images exported from Fencepost."

@@ -58,6 +58,7 @@ impl InitialScenario {
         match link::read(fragment, carrier).await? {
             LinkTarget::Empty => Ok(Self::at_end(script_of_run(links::READY_LOCK)?)),
             LinkTarget::Scenario { text, variant, step } => {
+                crate::compiler::load_for(&text).await;
                 Ok(Self::from_text(text).at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {
@@ -65,8 +66,8 @@ impl InitialScenario {
                 let lesson = lesson::load(slug.to_owned()).await?;
                 let mut script = without_predictions(lesson.parse_script().map_err(invalid)?);
                 script.title = lesson.entry.title;
-                // Each variant has its own job, and the link is for editing one of them.
-                if script.jobs.iter().any(|job| job.only.0.contains(&variant)) {
+                // Each variant has its own model, and the link is for editing one of them.
+                if script.models.iter().any(|model| model.only.0.contains(&variant)) {
                     return Ok(Self::at_end(script.of_variant(&variant)));
                 }
                 let opening = Self::at_end(script);

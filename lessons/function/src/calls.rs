@@ -26,6 +26,7 @@ pub enum Kind {
     Lease,
     LockServer,
     Row,
+    Resource,
     Counter,
     Provider,
 }
@@ -52,51 +53,120 @@ const fn call(
     Call { name, parameters, returns, description }
 }
 
-const TTL: &str = "ttlMs: number";
+/// The field by which a rule asks whether a row exists.
+pub const EXISTS: &str = "exists";
+
+/// The comparisons that a row's `where` can make, besides equality.
+pub const OPERATORS: [&str; 5] = ["not", "lt", "lte", "gt", "gte"];
+
+pub(crate) const TTL: &str = "ttlMs: number";
 const TOKEN: &str = "token: number";
+const KEY: &str = "name: Key";
 const KEYED: &str = "options?: { key?: string }";
-const GUARDED: &str = "options?: UpdateOptions<Columns>";
+const FENCED: &str = "options?: Fence";
+const GUARDED: &str = "options?: Fence & { where?: Where<Columns> }";
+const CLAIM: &[&str] = &[TOKEN, "options?: ClaimOptions"];
+const COUNTED: &str = "options?: CounterOptions";
 
 const LEASE: &[Call] = &[
     call(
         "acquire",
-        &[TTL, "options?: { watchdog?: boolean }"],
+        &[TTL, "options?: AcquireOptions"],
         "number",
-        "Waits for the lease, and returns its fencing token. A watchdog renews it until its release.",
+        "Waits for the lease, and returns its fencing token.",
     ),
-    call("renew", &[TOKEN, TTL], "void", "Extends the lease. Throws if it has been lost."),
-    call("release", &[TOKEN], "void", "Ends the lease, if the token is still current."),
+    call("renew", &[TOKEN, TTL], "void", "Extends the lease. Throws `lost` if it has ended."),
+    call("release", &[TOKEN], "boolean", "Ends the lease. Returns false if it had already ended."),
 ];
 
 const LOCK_SERVER: &[Call] = &[
-    call("lock", &[TTL], "void", "Waits for the lock, by repeating `SET key value NX PX ttl`."),
-    call("unlock", &[], "void", "Deletes the lock, if it still has this client's value."),
+    call(
+        "lock",
+        &[TTL, "options?: { wait?: boolean; value?: string }"],
+        "void",
+        "Waits for the lock, by repeating `SET key value NX PX ttl`.",
+    ),
+    call(
+        "unlock",
+        &["options?: { value?: string }"],
+        "boolean",
+        "Deletes the lock, and returns true, if it still has this client's value.",
+    ),
 ];
 
 const ROW: &[Call] = &[
-    call("read", &["options?: { token?: number }"], "Columns", "`SELECT * FROM t WHERE id = …`"),
-    call("write", &["values: Partial<Columns>", GUARDED], "void", "`UPDATE t SET a = …, b = …`"),
-    call("add", &["amounts: Partial<Columns>", GUARDED], "void", "`UPDATE t SET a = a + …`"),
-    call("insert", &["values: Columns"], "void", "`INSERT INTO t …`. Throws if the row exists."),
-    call("delete", &[GUARDED], "void", "`DELETE FROM t WHERE id = …`"),
-    call("claim", &[TOKEN], "void", "`UPDATE t SET token = … WHERE id = … AND token <= …`"),
+    call("read", &[FENCED], "Columns", "`SELECT * FROM t WHERE id = …`. Throws `not_found`."),
+    call("find", &[FENCED], "Columns | null", "Like `read`, but a missing row is `null`."),
+    call(
+        "write",
+        &["values: Partial<Columns>", GUARDED],
+        "Columns",
+        "`UPDATE t SET a = …, b = … RETURNING *`. Throws `unmatched` or `not_found`.",
+    ),
+    call(
+        "add",
+        &["amounts: Partial<Columns>", GUARDED],
+        "Columns",
+        "`UPDATE t SET a = a + … RETURNING *`. Throws as `write` does.",
+    ),
+    call(
+        "insert",
+        &["values: Partial<Columns>", FENCED],
+        "Columns",
+        "`INSERT INTO t … RETURNING *`, with the declared values as defaults. Throws `exists`.",
+    ),
+    call("delete", &[GUARDED], "void", "`DELETE FROM t WHERE id = …`. Throws as `write` does."),
+    call(
+        "claim",
+        CLAIM,
+        "void",
+        "`UPDATE t SET token = … WHERE id = … AND token <= …`. Throws `fenced`.",
+    ),
 ];
 
-const COUNTER: &[Call] =
-    &[call("add", &["amount: number", KEYED], "number", "Adds atomically, as `INCRBY` does.")];
+const RESOURCE: &[Call] = &[
+    call(
+        "read",
+        &[KEY, FENCED],
+        "{ value: number; version: number }",
+        "Reads one key with its version, as etcd's `get` does.",
+    ),
+    call(
+        "write",
+        &[KEY, "value: number", "options?: WriteOptions"],
+        "void",
+        "Writes one key, as etcd's `put` does.",
+    ),
+    call("claim", CLAIM, "void", "Fences off every lower token, for all keys. Throws `fenced`."),
+];
+
+const COUNTER: &[Call] = &[
+    call("add", &[KEY, "amount: number", COUNTED], "void", "Adds atomically, as `HINCRBY` does."),
+    call("set", &[KEY, "value: number", COUNTED], "void", "Overwrites a value, as `HSET` does."),
+];
 
 const PROVIDER: &[Call] = &[
     call("charge", &["amount: number", KEYED], "void", "Charges a card. A key lasts for a day."),
     call(
         "call",
-        &["action: string", KEYED],
+        &["action: string", "options?: { key?: string; amount?: number }"],
         "void",
         "Performs any other effect, such as an email.",
     ),
     call("count", &["action?: string"], "number", "Looks up how often an effect has happened."),
-    call("create", &["amount: number"], "number", "Creates a draft payment, and returns its ID."),
+    call(
+        "create",
+        &["amount?: number", "options?: { action?: string }"],
+        "number",
+        "Creates a draft payment, like a PaymentIntent, and returns its ID.",
+    ),
     call("retrieve", &["id: number"], "Draft", "Looks up a draft's status."),
-    call("confirm", &["id: number"], "Draft", "Charges a draft. Throws on a second confirmation."),
+    call(
+        "confirm",
+        &["id: number"],
+        "Draft",
+        "Charges a draft, or leaves it `processing`. A second one throws `duplicate` or `in_progress`.",
+    ),
 ];
 
 impl Kind {
@@ -106,6 +176,7 @@ impl Kind {
             Self::Lease => LEASE,
             Self::LockServer => LOCK_SERVER,
             Self::Row => ROW,
+            Self::Resource => RESOURCE,
             Self::Counter => COUNTER,
             Self::Provider => PROVIDER,
         }
@@ -117,25 +188,31 @@ impl Kind {
             Self::Lease => "A lock with a TTL and a fencing token, which can be renewed.",
             Self::LockServer => "A lock with a TTL and no token, as in Redis.",
             Self::Row => "One row of a database. Each call is one atomic statement.",
-            Self::Counter => "A number that is only ever added to.",
+            Self::Resource => {
+                "A store of numbers by key, each with a version for compare-and-swap."
+            }
+            Self::Counter => "Numbers by key, which a request adds to without reading them.",
             Self::Provider => "A third party's API, which takes no fencing tokens.",
         }
     }
 
     /// The parameters of the function that declares one.
-    pub(crate) fn parameters(self) -> &'static [&'static str] {
+    pub fn parameters(self) -> &'static [&'static str] {
         match self {
-            Self::Row => &["columns: Columns"],
-            Self::Counter => &["value?: number"],
+            Self::Row => &["columns: Columns", "options?: { exists?: boolean }"],
+            Self::Resource => &["values: Record<Key, number>", "options?: { fenced?: boolean }"],
+            Self::Counter => &["values: Record<Key, number>"],
             Self::Lease | Self::LockServer | Self::Provider => &[],
         }
     }
 
-    pub(crate) fn noun(self) -> &'static str {
+    /// What it is, for a message: `a lease`.
+    pub fn noun(self) -> &'static str {
         match self {
             Self::Lease => "a lease",
             Self::LockServer => "a lock server",
             Self::Row => "a row",
+            Self::Resource => "a resource",
             Self::Counter => "a counter",
             Self::Provider => "a provider",
         }
@@ -176,6 +253,7 @@ pub(crate) fn check_arity(
 pub(crate) enum Helper {
     Clients,
     Rule,
+    Faults,
     Sleep,
     Assert,
 }
@@ -197,6 +275,12 @@ impl Helper {
                 "void",
                 "States what must be true of the stored values.",
             ),
+            Self::Faults => call(
+                name,
+                &["kinds: Fault[]"],
+                "void",
+                "Names the faults that the search injects, in place of the usual ones.",
+            ),
             Self::Sleep => call(
                 name,
                 &["ms: number"],
@@ -205,7 +289,7 @@ impl Helper {
             ),
             Self::Assert => call(
                 name,
-                &["condition: unknown", "message: string"],
+                &["condition: unknown", "title: string"],
                 "asserts condition",
                 "States what must be true of the values that a client has seen.",
             ),

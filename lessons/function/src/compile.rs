@@ -2,7 +2,8 @@
 //!
 //! [`nesting`] rejects input that would overflow the parser's stack. [`top_level`] then finds the file's
 //! names, and compiles its functions through [`statement`], [`expression`] and [`call`], with the
-//! variables in [`scope`]. Finally, [`declare`] runs the top level.
+//! variables in [`scope`]. [`liveness`] finds the variables that a waiting process can forget. Finally,
+//! [`declare`] runs the top level.
 //!
 //! Invariant: a construct that is not in the subset is an error that names an alternative. Compiling
 //! goes on after it, so that one pass reports every such error.
@@ -10,6 +11,7 @@
 mod call;
 mod declare;
 mod expression;
+mod liveness;
 mod nesting;
 mod scope;
 mod statement;
@@ -25,7 +27,7 @@ use scope::Scope;
 use statement::Enclosing;
 
 /// The largest source.
-pub const SOURCE_BYTES_MAX: usize = 32 * 1024;
+pub const SOURCE_BYTES_MAX: usize = 32_768;
 /// The most errors that are reported at once.
 const ERRORS_MAX: usize = 20;
 
@@ -49,8 +51,9 @@ pub fn compile(source: &str) -> Result<Model, Vec<Error>> {
         true => compiler.top_level(&parsed.program),
         false => Vec::new(),
     };
-    let Compiler { functions, mut errors, .. } = compiler;
+    let Compiler { mut functions, mut errors, .. } = compiler;
     if errors.is_empty() {
+        functions.iter_mut().for_each(liveness::mark_dead_slots);
         return declare::run(functions, declarations).map_err(|error| vec![error]);
     }
     errors.sort();
@@ -78,6 +81,8 @@ struct Body<'a> {
     enclosing: Vec<Enclosing>,
     /// `Some` in an argument of `clients` or `rule`, with whether its arrow functions make requests.
     takes_functions: Option<bool>,
+    /// What makes an exit conditional here: `Some` in a `catch`, or with the test of an `if`.
+    guard: Option<Option<Span>>,
     /// How many expressions are open.
     depth: usize,
 }
@@ -138,8 +143,9 @@ impl Compiler<'_> {
     }
 
     /// Compiles a reserved function. It sees only the top level's names, so it is no closure.
-    fn in_function(&mut self, id: FunctionId, compile: impl FnOnce(&mut Self)) {
-        let body = Body { function: self.functions[id].clone(), ..Body::default() };
+    fn in_function(&mut self, id: FunctionId, span: Span, compile: impl FnOnce(&mut Self)) {
+        let function = Function { span, ..self.functions[id].clone() };
+        let body = Body { function, ..Body::default() };
         let outer = std::mem::replace(&mut self.body, body);
         self.in_scope(compile);
         self.functions[id] = std::mem::replace(&mut self.body, outer).function;

@@ -5,7 +5,9 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 
 /// A range of bytes in a model's source.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
 pub struct Span {
     /// The offset of its first byte.
     pub start: u32,
@@ -14,6 +16,17 @@ pub struct Span {
 }
 
 impl Span {
+    /// Whether it has the byte at `offset`.
+    pub fn has(self, offset: u32) -> bool {
+        (self.start..self.end).contains(&offset)
+    }
+
+    /// Its code, on one line.
+    pub fn text(self, source: &str) -> String {
+        let code = source.get(self.start as usize..self.end as usize).unwrap_or_default();
+        Vec::from_iter(code.lines().map(str::trim)).join(" ")
+    }
+
     /// The line and the column, in characters, at which it starts. Both count from 1.
     pub fn position(self, source: &str) -> (usize, usize) {
         let before = &source[..source.floor_char_boundary(self.start as usize)];
@@ -29,6 +42,14 @@ pub struct Error {
     pub span: Span,
     /// The cause, and what to write instead. Code is in backticks.
     pub message: String,
+}
+
+impl Error {
+    /// The error for a loop that would never let another client run.
+    pub fn endless(span: Span) -> Self {
+        let message = "this runs on without a request: await a request or `sleep` in it, or end it";
+        Self { span, message: message.to_owned() }
+    }
 }
 
 impl fmt::Display for Error {

@@ -21,6 +21,7 @@
 //! 2. [`calls`], the one table of the requests that a function can make.
 //! 3. [`Process::run`], the only place that decides a client's next request.
 //! 4. [`compile()`], whose submodules go from the file's top level down to its expressions.
+//! 5. [`Lookahead`], which finds the moments at which the clock changes what a function does.
 //!
 //! Invariant: whatever compiles and runs means what it means in Node. Anything else is an [`Error`]
 //! that `catch` cannot see, and is never approximated. Types are skipped, and left to `tsc`.
@@ -31,6 +32,8 @@ pub mod calls;
 #[cfg(feature = "compiler")]
 mod compile;
 mod error;
+mod formula;
+mod lookahead;
 mod model;
 mod operators;
 mod process;
@@ -43,8 +46,9 @@ mod value;
 #[cfg(feature = "compiler")]
 pub use compile::{SOURCE_BYTES_MAX, compile};
 pub use error::{Error, Span};
-pub use model::{Client, Model, Object, Rule};
-pub use process::{Host, NoHost, Process, Request, Stop};
-pub use program::{FunctionId, Program};
+pub use lookahead::Lookahead;
+pub use model::{Client, Fault, Model, Object, Rule, START_MS};
+pub use process::{Host, NoHost, Passage, Process, Request, Stop};
+pub use program::{Exit, ExitKind, FunctionId, Program, Site, SiteKind};
 pub use typings::typings;
 pub use value::{Thrown, Value};

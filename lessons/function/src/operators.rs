@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Thrown, Value};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) enum Unary {
     Not,
     Negate,
@@ -27,7 +27,7 @@ pub(crate) enum Unary {
     Error,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) enum Binary {
     Add,
     Subtract,
@@ -86,13 +86,7 @@ impl Binary {
         match (self, left, right) {
             (Self::Equal, left, right) => are_identical(&left, &right).map(Boolean),
             (Self::Less | Self::AtMost | Self::Greater | Self::AtLeast, left, right) => {
-                let order = compare(&left, &right)?;
-                Ok(Boolean(match self {
-                    Self::Less => order.is_lt(),
-                    Self::AtMost => order.is_le(),
-                    Self::Greater => order.is_gt(),
-                    _ => order.is_ge(),
-                }))
+                Ok(Boolean(self.accepts(compare(&left, &right)?)))
             }
             (Self::Add, String(left), String(right)) => {
                 Value::from(&*format!("{left}{right}")).limited()
@@ -129,6 +123,17 @@ impl Binary {
             (Self::SpreadFields, _, other) => Err(expected("a record", &other)),
             (_, Number(left), Number(right)) => self.calculate(left, right),
             (_, Number(_), other) | (_, other, _) => Err(expected("a number", &other)),
+        }
+    }
+
+    /// A comparison's result for operands in this order.
+    pub(crate) fn accepts(self, order: Ordering) -> bool {
+        match self {
+            Self::Less => order.is_lt(),
+            Self::AtMost => order.is_le(),
+            Self::Greater => order.is_gt(),
+            Self::AtLeast => order.is_ge(),
+            _ => order.is_eq(),
         }
     }
 

@@ -1,8 +1,8 @@
 //! Runs one function from request to request.
 //!
-//! Invariant: between two runs, a process stands at a request or a sleep with its arguments on the
-//! stack, or has ended. So running it again gives the same stop, and a pause or a crash can only
-//! fall between two requests.
+//! Invariant: between two runs, a process stands at a request, a sleep or the clock with its arguments
+//! on the stack, or has ended. So running it again gives the same stop, and a pause or a crash can
+//! only fall at such a place.
 
 use std::sync::Arc;
 
@@ -11,27 +11,37 @@ use serde::{Deserialize, Serialize};
 use crate::calls::Call;
 use crate::operators::{self, expected};
 use crate::program::Instruction;
-use crate::{Error, FunctionId, Program, Span, Value};
+use crate::{Error, Exit, ExitKind, FunctionId, Program, Span, Value};
 
 /// The most instructions between two requests.
 const INSTRUCTIONS_MAX: usize = 100_000;
 
 /// What a function can learn without a request. Each method returns `None` where that makes no sense.
 pub trait Host {
-    /// `Date.now()`, for a client.
-    fn now_ms(&self) -> Option<i64> {
-        None
-    }
-
     /// `crypto.randomUUID()`, for a client.
     fn random_id(&mut self) -> Option<Arc<str>> {
         None
     }
 
     /// What the object at this position has stored, for a rule.
-    fn stored(&self, _object: usize, _field: &str) -> Option<Value> {
+    fn stored(&mut self, _object: usize, _field: &str) -> Option<Value> {
         None
     }
+
+    /// Learns what the process has done on its way to the next stop.
+    fn observe(&mut self, _span: Span, _passage: Passage) {}
+}
+
+/// Something that a process does without stopping.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Passage {
+    /// It begins a loop's next iteration.
+    Loop,
+    /// It takes this exit, which ends the client's whole function if `is_last`.
+    #[allow(missing_docs, reason = "the variant has it")]
+    Exit { exit: Exit, is_last: bool },
+    /// An assertion holds.
+    Assertion,
 }
 
 /// A host that provides nothing.
@@ -58,12 +68,14 @@ pub enum Stop {
     Request(Request),
     /// It waits to be resumed after this many ms.
     Sleep(u64),
+    /// It waits to be resumed with the value of `Date.now()`.
+    Clock,
     /// Its function has returned.
     Returned(Value),
     /// Its function has not caught this.
     Threw(Value),
-    /// An `assert` with this message has failed. No `catch` or `finally` runs.
-    AssertionFailed(String),
+    /// An `assert` with this title has failed. No `catch` or `finally` runs.
+    AssertionFailed(Arc<str>),
 }
 
 /// The state of a function's run. Equal processes behave alike.
@@ -73,8 +85,8 @@ pub struct Process {
     /// Each frame's variables, and then its operands.
     stack: Vec<Value>,
     handlers: Vec<Handler>,
-    /// The number of values that the current request or sleep has on the stack.
-    n_operands: usize,
+    /// While the process waits, the number of values that its instruction has on the stack.
+    n_operands: Option<usize>,
     /// Whether an error has left the outermost function. The result is then the only value.
     has_thrown: bool,
 }
@@ -114,37 +126,78 @@ impl Process {
         self.frames.iter().enumerate().map(span).collect()
     }
 
-    /// Runs up to the next request or sleep, or to the end.
+    /// Runs up to the next request, sleep or look at the clock, or to the end.
     ///
     /// # Errors
     /// Fails where JavaScript would convert a value, round a number or throw a `TypeError`, and in a
     /// loop without a request. The process is then of no further use.
-    pub fn run(&mut self, program: &Program, host: &mut impl Host) -> Result<Stop, Error> {
+    pub fn run(&mut self, program: &Program, host: &mut dyn Host) -> Result<Stop, Error> {
         let mut last_jump = Span::default();
         for _ in 0..INSTRUCTIONS_MAX {
-            let Some(frame) = self.frames.last_mut() else {
-                let result = self.stack[0].clone();
-                return Ok(if self.has_thrown {
-                    Stop::Threw(result)
-                } else {
-                    Stop::Returned(result)
-                });
-            };
-            let (instruction, span) = &program.functions[frame.function].code[frame.next];
-            if matches!(instruction, Instruction::Jump(address) if *address <= frame.next)
-                || matches!(instruction, Instruction::Call(..)) && last_jump == Span::default()
-            {
-                last_jump = *span;
+            match self.next(program) {
+                Some((Instruction::Jump(address), span)) if *address <= self.frame().next => {
+                    last_jump = *span;
+                    host.observe(*span, Passage::Loop);
+                }
+                Some((Instruction::Call(..), span)) if last_jump == Span::default() => {
+                    last_jump = *span;
+                }
+                _ => {}
             }
-            frame.next += 1;
-            let stop = self.execute(program, instruction, host);
-            if let Some(stop) = stop.map_err(|message| Error { span: *span, message })? {
-                self.frame().next -= 1;
+            if let Some(stop) = self.step(program, host)? {
                 return Ok(stop);
             }
         }
-        let message = "this runs on without a request: await a request or `sleep` in it, or end it";
-        Err(Error { span: last_jump, message: message.to_owned() })
+        Err(Error::endless(last_jump))
+    }
+
+    /// The next instruction, unless the process has ended.
+    pub(crate) fn next<'a>(&self, program: &'a Program) -> Option<&'a (Instruction, Span)> {
+        self.frames.last().map(|frame| &program.functions[frame.function].code[frame.next])
+    }
+
+    /// Executes one instruction, unless the process stops at it.
+    pub(crate) fn step(
+        &mut self,
+        program: &Program,
+        host: &mut dyn Host,
+    ) -> Result<Option<Stop>, Error> {
+        let Some((instruction, span)) = self.next(program) else {
+            let result = self.stack[0].clone();
+            let stop = if self.has_thrown { Stop::Threw(result) } else { Stop::Returned(result) };
+            return Ok(Some(stop));
+        };
+        self.frame().next += 1;
+        let stop = self.execute(program, (instruction, *span), host);
+        let stop = stop.map_err(|message| Error { span: *span, message })?;
+        if stop.is_some() {
+            self.frame().next -= 1;
+            self.clear_dead_slots(program);
+        }
+        Ok(stop)
+    }
+
+    /// Forgets the values that can no longer matter, so that processes which differ only in those are
+    /// equal.
+    fn clear_dead_slots(&mut self, program: &Program) {
+        for (depth, frame) in self.frames.iter().enumerate() {
+            let address = frame.next - usize::from(depth + 1 < self.frames.len());
+            let all = &program.functions[frame.function].dead_slots;
+            for slot in all.iter().filter(|it| it.0 == address).flat_map(|it| &it.1) {
+                self.stack[frame.base + slot] = Value::Undefined;
+            }
+        }
+    }
+
+    /// The address of each open function's next instruction.
+    pub(crate) fn addresses(&self) -> Vec<usize> {
+        self.frames.iter().map(|frame| frame.next).collect()
+    }
+
+    /// The topmost `n` operands.
+    pub(crate) fn operands_mut(&mut self, n: usize) -> &mut [Value] {
+        let first = self.stack.len() - n;
+        &mut self.stack[first..]
     }
 
     /// Ends the wait at which [`Self::run`] has stopped, with its result or with an error to throw.
@@ -152,8 +205,8 @@ impl Process {
     /// # Panics
     /// If the process is not waiting.
     pub fn resume(&mut self, result: Result<Value, Value>) {
-        assert!(self.n_operands > 0, "only a process that waits can be resumed");
-        self.stack.truncate(self.stack.len() - std::mem::take(&mut self.n_operands));
+        let n_operands = self.n_operands.take().expect("a process that waits");
+        self.stack.truncate(self.stack.len() - n_operands);
         self.frame().next += 1;
         match result {
             Ok(value) => self.stack.push(value),
@@ -164,8 +217,8 @@ impl Process {
     fn execute(
         &mut self,
         program: &Program,
-        instruction: &Instruction,
-        host: &mut impl Host,
+        (instruction, span): (&Instruction, Span),
+        host: &mut dyn Host,
     ) -> Result<Option<Stop>, String> {
         let base = self.frame().base;
         let result = match instruction {
@@ -192,14 +245,31 @@ impl Process {
                 let field = Value::record([(&**name, self.pop())]);
                 operators::Binary::SpreadFields.apply(self.pop(), field)?
             }
-            Instruction::Now => Value::Number(host.now_ms().ok_or("only a client has a clock")?),
             Instruction::RandomId => {
                 Value::String(host.random_id().ok_or("only a client can make a random ID")?)
+            }
+            Instruction::Assert(_) if self.operands(1)[0].is_truthy() => {
+                host.observe(span, Passage::Assertion);
+                self.pop();
+                Value::Undefined
+            }
+            Instruction::Assert(title) => return Ok(Some(Stop::AssertionFailed(title.clone()))),
+            &Instruction::Exit(exit) => {
+                let returns = |frame: &Frame| {
+                    matches!(
+                        program.functions[frame.function].code[frame.next].0,
+                        Instruction::Return
+                    )
+                };
+                let is_last =
+                    exit.kind == ExitKind::Return && self.frames.iter().rev().skip(1).all(returns);
+                host.observe(span, Passage::Exit { exit, is_last });
+                return Ok(None);
             }
             Instruction::Receiver(_)
             | Instruction::Request(..)
             | Instruction::Sleep
-            | Instruction::Assert => return self.stop_at(instruction),
+            | Instruction::Now => return self.stop_at(instruction),
             _ => {
                 self.transfer(program, instruction);
                 return Ok(None);
@@ -265,14 +335,9 @@ impl Process {
                 Value::Number(_) => return Err("a sleep can't be negative".to_owned()),
                 other => return Err(expected("a number of milliseconds", other)),
             },
-            _ if self.operands(2)[0].is_truthy() => {
-                self.stack.truncate(self.stack.len() - 2);
-                self.stack.push(Value::Undefined);
-                return Ok(None);
-            }
-            _ => (0, Stop::AssertionFailed(self.operands(2)[1].text()?)),
+            _ => (0, Stop::Clock),
         };
-        self.n_operands = n_operands;
+        self.n_operands = Some(n_operands);
         Ok(Some(stop))
     }
 

@@ -1,6 +1,9 @@
 //! What the compiler and the interpreter reject, and what a model declares. `tests/node` checks the
 //! meaning of what they accept.
 
+use strum::VariantArray as _;
+
+use super::calls::Kind;
 use super::*;
 
 const HEADER: &str = "import { assert, clients, lease, row, rule, sleep } from \"fencepost\";\n\
@@ -71,7 +74,7 @@ fn a_mistake_at_the_top_level_names_its_cause() {
         ("clients({}, { retries: false });", "clients", "no option `retries`: use `retry`"),
         ("rule(\"R\", async () => true);", "rule", "remove `async`"),
         ("rule(\"R\", () => db.read());", "db.read()", "only a client's `async` function"),
-        ("const odd = row({ read: 1 });", "row", "rename the column"),
+        ("const odd = row({ read: 1 });", "row", "choose another name"),
     ] {
         assert_rejected(&format!("{HEADER}{text}"), code, advice);
     }
@@ -89,8 +92,13 @@ fn several_errors_are_reported_at_once_with_their_positions() {
 fn a_byte_order_mark_and_other_line_endings_change_nothing() {
     let source = include_str!("../models/bill.ts");
     let saved = format!("\u{feff}{}", source.replace('\n', "\r\n").replace("  ", "\t"));
-    let [plain, saved] = [source, &saved].map(|it| compile(it).unwrap());
-    assert_eq!((plain.objects, plain.clients), (saved.objects, saved.clients));
+    let declared = |source: &str| {
+        let Model { mut objects, mut clients, .. } = compile(source).unwrap();
+        objects.iter_mut().for_each(|object| object.span = Span::default());
+        clients.iter_mut().for_each(|client| client.span = Span::default());
+        (objects, clients)
+    };
+    assert_eq!(declared(source), declared(&saved));
 }
 
 /// Each of these would overflow the stack of a test, let alone that of a wasm instance.
@@ -184,7 +192,7 @@ struct Stored {
 }
 
 impl Host for Stored {
-    fn stored(&self, object: usize, field: &str) -> Option<Value> {
+    fn stored(&mut self, object: usize, field: &str) -> Option<Value> {
         match (object, field) {
             (1, "status") => Some(self.status.into()),
             (2, "charged") => Some(Value::Number(self.charged)),
@@ -203,10 +211,93 @@ fn a_rule_judges_stored_values_while_its_condition_is_true() {
         ("paid", 0, [Some(true), Some(false)]),
         ("paid", 98, [Some(false), Some(true)]),
     ] {
-        let holds =
-            |rule: &Rule| rule.holds(&model.program, &mut Stored { status, charged }).unwrap();
+        let holds = |rule: &Rule| {
+            let (program, stored) = (&model.program, &mut Stored { status, charged });
+            rule.applies(program, stored).unwrap().then(|| rule.holds(program, stored).unwrap())
+        };
         assert_eq!(Vec::from_iter(model.rules.iter().map(holds)), expected);
     }
+}
+
+#[test]
+fn a_process_forgets_the_variables_that_it_will_not_read() {
+    let after = |body: &str, n: i64| {
+        let Model { program, clients, .. } = compile(&with_body(body)).unwrap();
+        let mut process = Process::start(&program, clients[0].function);
+        process.run(&program, &mut NoHost).unwrap();
+        process.resume(Ok(Value::record([("n", Value::Number(n))])));
+        process.run(&program, &mut NoHost).unwrap();
+        process
+    };
+    for (rest, is_read) in [
+        ("await sleep(1);", false),
+        ("await sleep(1); n = 0; return n;", false),
+        ("await sleep(1); return n;", true),
+        ("try { await sleep(1); n = 0; } catch { return n; }", true),
+        ("try { await sleep(1); return; } finally { await sleep(n); }", true),
+        ("for (;;) { if (n > 5) return; await sleep(1); }", true),
+    ] {
+        let body = format!("let {{ n }} = await db.read(); {rest}");
+        assert_eq!(after(&body, 1) != after(&body, 2), is_read, "{rest}");
+    }
+}
+
+struct StoredTime;
+
+impl Host for StoredTime {
+    fn stored(&mut self, _: usize, _: &str) -> Option<Value> {
+        Some(Value::Number(START_MS + 5_000))
+    }
+}
+
+#[test]
+fn a_deadline_is_found_however_it_is_spelled() {
+    for (body, expected_ms) in [
+        ("if (Date.now() >= n) return;", &[5_000][..]),
+        ("if (Date.now() > n) return;", &[5_001]),
+        ("if (Date.now() - n >= 60_000) return;", &[65_000]),
+        ("if (Date.now() === n) return;", &[5_000, 5_001]),
+        ("if (Math.floor((Date.now() - n) / 1000) > 2) return;", &[8_000]),
+        ("if (n === 0 && Math.max(Date.now(), 0) * 2 >= n * 2) return;", &[5_000]),
+        ("const { at } = { at: [Date.now()] }; if (at[0] >= n) return;", &[5_000]),
+        ("try { await db.read(); } catch { if (Date.now() >= n) return; }", &[5_000]),
+        ("await db.write({}, { where: { n: { lte: Date.now() } } });", &[5_000]),
+        ("await db.write({ n: Date.now() }); if (n > START + 9_000) return;", &[9_001]),
+        ("return `day-${Math.floor(Date.now() / 1000)}`;", &[1_000]),
+        ("const began = Date.now(); if (Date.now() - began > 5) return;", &[]),
+        ("if (n > 5) return Date.now();", &[]),
+    ] {
+        let body = format!("const {{ n }} = await db.read(); {body}");
+        let model = compile(&(with_body(&body) + "const START = Date.now();")).unwrap();
+        let functions = [model.clients[0].function];
+        let found = Lookahead::new(&model, &functions, &mut StoredTime, START_MS).moments_ms();
+        assert_eq!(Vec::from_iter(found.iter().map(|at| at - START_MS)), expected_ms, "{body}");
+    }
+}
+
+#[test]
+fn the_manual_lists_the_calls_of_the_table() {
+    let mut rows = String::new();
+    for kind in Kind::VARIANTS {
+        let names = |parameters: &[&str]| {
+            Vec::from_iter(parameters.iter().filter_map(|it| it.split(':').next())).join(", ")
+        };
+        let (name, parameters) = (<&str>::from(kind), names(kind.parameters()));
+        rows += &format!("\n**`{name}({parameters})`.** {}\n\n", kind.description());
+        rows += "| Call | Effect |\n|---|---|\n";
+        for call in kind.calls() {
+            let (name, parameters) = (call.name, names(call.parameters));
+            rows += &format!("| `{name}({parameters})` | {} |\n", call.description);
+        }
+    }
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/jobs.md");
+    let page = std::fs::read_to_string(path).unwrap();
+    let (before, rest) = page.split_once("in the diagram and in steps.\n").unwrap();
+    let after = &rest[rest.find("\nA row's `where`").unwrap()..];
+    test_support::assert_current(
+        path,
+        &format!("{before}in the diagram and in steps.\n{rows}{after}"),
+    );
 }
 
 #[test]

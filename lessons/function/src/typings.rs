@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use strum::VariantArray as _;
 
+use crate::Fault;
 use crate::calls::{Call, Helper, Kind, UNITS};
 
 /// The types that the table's signatures name.
@@ -15,13 +16,53 @@ const TYPES: &str = r#"  /** What a column can hold. */
     readonly code: string;
   }
 
-  export interface UpdateOptions<Columns> {
-    /** Throws, and changes nothing, unless the row has these values. */
-    where?: Partial<Columns>;
-    /** Throws, and changes nothing, unless this fencing token has the row's claim. */
-    token?: number;
+  export interface AcquireOptions {
+    /** If false, the call throws when the lease is taken or the request times out. */
+    wait?: boolean;
+    /** Renews the lease after each third of its TTL, until its release or the function's next run. */
+    watchdog?: boolean;
     /** An idempotency key. */
     key?: string;
+    /** How long no client is granted the lease after it has expired. */
+    lockDelayMs?: number;
+  }
+
+  export interface Fence {
+    /** Throws, and changes nothing, unless this fencing token has the latest claim. */
+    token?: number;
+    /** The lease that granted the token, if the model has several. */
+    lease?: Lease;
+  }
+
+  export interface ClaimOptions {
+    lease?: Lease;
+    /** The number of storage losses that the client knows of. */
+    afterLoss?: number;
+  }
+
+  /** What each column must be, or how it must compare. */
+  export type Where<Columns> = {
+    [Name in keyof Columns]?: Columns[Name] | Partial<Record<"not" | "lt" | "lte" | "gt" | "gte", Columns[Name]>>;
+  };
+
+  export interface WriteOptions extends Fence {
+    /** Throws `changed` unless the key still has this version. */
+    version?: number;
+    /** An idempotency key. */
+    key?: string;
+    /** What a retry with that key has to repeat, in place of the value. */
+    operation?: string;
+    /** The write's sequence number within its grant. */
+    seq?: number;
+  }
+
+  export interface CounterOptions {
+    /** An idempotency key. */
+    key?: string;
+    /** The epoch of the client's shard map. */
+    epoch?: number;
+    /** The client's sequence number. */
+    seq?: number;
   }
 
   export interface Draft {
@@ -41,6 +82,8 @@ pub fn typings() -> String {
     let mut text = format!(
         "// Generated from the table of calls.\n\ndeclare module \"fencepost\" {{\n{TYPES}"
     );
+    let faults = Vec::from_iter(Fault::VARIANTS.iter().map(|fault| format!("\"{fault}\"")));
+    _ = writeln!(text, "\n  export type Fault = {};", faults.join(" | "));
     for kind in Kind::VARIANTS {
         text += &object(*kind);
     }
@@ -66,9 +109,11 @@ fn object(kind: Kind) -> String {
         Kind::Row => (
             "Row<Columns>".to_owned(),
             "<Columns extends Record<string, Column>>",
-            " & Readonly<Columns>",
+            " & Readonly<Columns> & { readonly exists: boolean }",
         ),
-        Kind::Counter => (format!("{kind:?}"), "", " & { readonly value: number }"),
+        Kind::Resource | Kind::Counter => {
+            (format!("{kind:?}<Key>"), "<Key extends string>", " & Readonly<Record<Key, number>>")
+        }
         Kind::Provider => (format!("{kind:?}"), "", " & Readonly<Record<string, number>>"),
         Kind::Lease | Kind::LockServer => (format!("{kind:?}"), "", ""),
     };

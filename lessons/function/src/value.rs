@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::FunctionId;
 use crate::calls::Kind;
+use crate::formula::Formula;
 
 /// JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub(crate) const INTEGER_MAX: i64 = (1 << 53) - 1;
@@ -59,6 +60,9 @@ pub enum Value {
     Object(Kind, usize),
     /// A function. Only a declaration of clients or of a rule can hold one.
     Function(FunctionId),
+    /// A number that depends on a later look at the clock. Only a [`Lookahead`](crate::Lookahead) has one.
+    #[serde(skip)]
+    Timed(Arc<Formula>),
 }
 
 /// The fields of an `Error`.
@@ -109,6 +113,16 @@ impl Value {
         }
     }
 
+    /// Adds the position of each of the model's objects that it holds.
+    pub(crate) fn add_objects(&self, positions: &mut Vec<usize>) {
+        match self {
+            Self::Object(_, position) => positions.push(*position),
+            Self::Array(items) => items.iter().for_each(|it| it.add_objects(positions)),
+            Self::Record(fields) => fields.values().for_each(|it| it.add_objects(positions)),
+            _ => {}
+        }
+    }
+
     pub(crate) fn is_truthy(&self) -> bool {
         match self {
             Self::Undefined | Self::Null => false,
@@ -131,12 +145,12 @@ impl Value {
     }
 
     /// What it is, for a message: `a string`.
-    pub(crate) fn noun(&self) -> &'static str {
+    pub fn noun(&self) -> &'static str {
         match self {
             Self::Undefined => "undefined",
             Self::Null => "null",
             Self::Boolean(_) => "a boolean",
-            Self::Number(_) => "a number",
+            Self::Number(_) | Self::Timed(_) => "a number",
             Self::String(_) => "a string",
             Self::Array(_) => "an array",
             Self::Record(_) => "a record",

@@ -20,6 +20,7 @@ mod value_names;
 
 use std::collections::BTreeMap;
 
+use function::Process;
 use protocol::fence::FenceReply;
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
@@ -27,9 +28,10 @@ use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
-use protocol::trace::{Code, JobState, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
+use protocol::trace::{Code, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
 use protocol::transaction::account::AccountReply;
 
+use crate::job::JobRun;
 use crate::{MessageFault, Term};
 
 pub use election::Move;
@@ -72,7 +74,9 @@ pub struct Client {
     clock_offset_ms: i64,
     /// The number of Redlock attempts so far, used to make each lock value unique.
     n_locks: u64,
-    job: JobState,
+    job: JobRun,
+    /// The states in which this attempt has begun an iteration of a loop.
+    iterations: Vec<Process>,
     next_fault: Option<MessageFault>,
     unreported: Vec<TraceEvent>,
     value_names: ValueNames,
@@ -210,7 +214,8 @@ impl Client {
             held_at_send_ms: BTreeMap::new(),
             clock_offset_ms: 0,
             n_locks: 0,
-            job: JobState::default(),
+            job: JobRun::default(),
+            iterations: Vec::new(),
             next_fault: None,
             unreported: Vec::new(),
             value_names: ValueNames::default(),

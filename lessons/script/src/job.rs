@@ -1,305 +1,393 @@
-//! Interprets a job, one line at a time. The runner and the search both use it.
+//! Runs a client's function as a job. The runner and the search both use it.
 //!
-//! It has no clock and does no I/O, so its caller decides when each client runs.
+//! A job is one call of the function, with the attempts that follow an uncaught error or a crash. This
+//! module has no clock and does no I/O, so its caller decides when each client runs.
+//! [`Interpreter::next`] says what a client does next, and [`Interpreter::advance`] takes the result.
 //!
-//! Invariant: conditions are evaluated as soon as a response arrives. A client therefore always
-//! stands before a request or in a sleep, and a pause falls between a check and the request that it
-//! guards.
+//! Invariant: the code after a response runs as soon as that arrives. A client therefore always stands
+//! before a request, before a look at its clock or in a sleep, and a pause falls between a check and
+//! the request that it guards.
 
-use protocol::fence::FenceReply;
-use protocol::hash::fnv1a_32;
-use protocol::ids::Label;
-use protocol::lease::LeaseReply;
-use protocol::object::{Reply, Request};
-use protocol::server::{Lock, Unlock};
-use protocol::trace::{JobState, JobTurn, ObjectRecord};
-
-use crate::client::Outcome;
-use crate::{
-    ClientCommand, Job, JobAction, JobCondition, JobLine, JobRequest, OnFailure, Script, Term,
-    Value,
-};
-
-pub(crate) mod deadlines;
+mod arguments;
+mod code;
+mod deadlines;
+mod requests;
+mod responses;
+mod rules;
+mod runtime;
 #[cfg(test)]
 mod tests;
 
-/// The variable for the held time in seconds, which starts at 1.
-pub(crate) const NOW: &str = "now";
-/// The variable for the client's number, and the idempotency key that is the same in all its attempts.
-pub(crate) const ME: &str = "me";
-/// The idempotency key that differs in each attempt.
-const RANDOM: &str = "random";
+use std::sync::Arc;
 
-/// A request's result, as far as it decides the next line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Response {
-    /// It succeeded, or was recognized as a duplicate.
-    Accepted,
-    /// The object rejected it.
-    Rejected,
-    /// It may or may not have taken effect.
-    Missing,
-}
+use function::{ExitKind, Host, Passage, Process, START_MS, Span, Stop, Value};
+use protocol::hash::fnv1a_32;
+use protocol::ids::{Label, Name};
+use protocol::provider::Settlement;
+use protocol::trace::{JobState, JobTurn};
 
-impl From<&Outcome> for Response {
-    fn from(outcome: &Outcome) -> Self {
-        match outcome {
-            Outcome::Reply(reply) if reply.code().is_success() => Self::Accepted,
-            Outcome::Reply(_) => Self::Rejected,
-            _ => Self::Missing,
-        }
-    }
-}
+use crate::client::Outcome;
+use crate::{ClientCommand, Script};
+pub use code::{Code, Gap};
+pub(crate) use code::{Origin, Role};
+pub(crate) use deadlines::{DURATION_MAX_MS, deadlines_ms};
+pub use responses::Response;
+pub(crate) use rules::{Values, stored_values};
 
-/// How a job has left a line, with the condition of the `stop` or `retry` line that it has taken.
-pub type Turn<'a> = (JobTurn, Option<&'a JobCondition>);
+/// The most looks at the clock that follow one another without a step of their own.
+const CLOCK_READS_MAX: usize = 100;
 
-/// One client's view of its job. Times are in ms of held time since the run began.
+/// One client's view of its job.
 #[derive(Clone, Copy, Debug)]
 pub struct Interpreter<'a> {
-    /// The job.
-    pub job: &'a Job,
+    /// The model that has its function.
+    pub code: &'a Code,
     /// The client that runs it.
     pub client: &'a Label,
-    /// The value of `me`.
-    pub number: i64,
-    /// The idempotency key that `id=me` stands for.
-    pub key: &'a Label,
+    declared: &'a function::Client,
+}
+
+/// Everything that decides what a client's job does next. The default is its start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct JobRun {
+    stage: Stage,
+    /// How often the job has started over.
+    pub(crate) n_retries: u32,
+    /// The random IDs that this attempt has made.
+    n_ids: u32,
+    /// When the current `sleep` ends.
+    pub(crate) wakes_at_ms: Option<u64>,
+    /// The leases that a watchdog renews, each with its TTL in ms.
+    pub(crate) watched: Vec<(Name, u64)>,
+    /// If set, the next confirmation leaves its payment processing.
+    pub(crate) settlement: Option<Settlement>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+enum Stage {
+    /// Before an attempt's first step.
+    #[default]
+    Starting,
+    Working(Process),
+    Ended,
+    /// An assertion with this title has failed.
+    Failed(Arc<str>),
+}
+
+/// A client's clocks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Clock {
+    /// The held time since the run began.
+    pub run_ms: u64,
+    /// The skew of `Date.now()`.
+    pub offset_ms: i64,
+}
+
+/// A client's next step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// It sends a request.
+    Request(Box<ClientCommand>),
+    /// Its sleep ends, at this time of the run.
+    Waking(u64),
+    /// It looks at its clock, or begins an attempt with a sleep.
+    Local,
+    /// Its job has ended.
+    Nothing,
+}
+
+/// Where a client stands in its code.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Place {
+    /// The index of the line that a step such as `A continue to 4` names.
+    pub line: usize,
+    /// The name of its request, or else `sleep` or `clock`.
+    pub call: &'static str,
+    /// That call's code.
+    pub(crate) span: Span,
+}
+
+/// What a client's code has done between two steps.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Turn {
+    pub(crate) kind: JobTurn,
+    /// The condition under which it has stopped the job, or set out to start over.
+    pub(crate) condition: Option<Span>,
+    /// The `continue` or `throw` by which it gives up on this attempt or iteration.
+    pub(crate) exit: Option<Span>,
+    /// The loop whose next iteration it has begun.
+    pub(crate) repeated: Option<Span>,
+    /// The exits and assertions that it has passed.
+    pub(crate) passed: Vec<Span>,
+}
+
+/// The host of one stretch of a client's code.
+struct Tracer<'a> {
+    interpreter: Interpreter<'a>,
+    n_retries: u32,
+    n_ids: u32,
+    turn: Turn,
+}
+
+/// A process at its next step.
+struct Standing<'a> {
+    process: Process,
+    stop: Stop,
+    tracer: Tracer<'a>,
 }
 
 impl Script {
     /// The interpreter for `client`, if it has a job in `variant`.
     pub fn interpreter(&self, variant: &str, client: &str) -> Option<Interpreter<'_>> {
-        let mut numbered = self.declarations.clients.iter().zip(1..);
-        let (client, number) = numbered.find(|(name, _)| name.as_str() == client)?;
-        Some(Interpreter { job: self.job_of(variant, client)?, client, number, key: client })
+        self.code(variant)?.interpreters().find(|it| it.client.as_str() == client)
+    }
+
+    /// The interpreter of each client that has a job in `variant`, in the order of their declarations.
+    pub fn interpreters(&self, variant: &str) -> Vec<Interpreter<'_>> {
+        let clients = self.declarations.clients.iter();
+        clients.filter_map(|client| self.interpreter(variant, client.as_str())).collect()
+    }
+}
+
+impl JobRun {
+    /// Whether the client has taken a step in this attempt, and the job has not ended.
+    pub fn is_working(&self) -> bool {
+        self.process().is_some()
+    }
+
+    /// Whether the job has ended.
+    pub fn has_ended(&self) -> bool {
+        matches!(self.stage, Stage::Ended | Stage::Failed(_))
+    }
+
+    pub(crate) fn process(&self) -> Option<&Process> {
+        if let Stage::Working(process) = &self.stage { Some(process) } else { None }
+    }
+
+    /// The title of the assertion that has ended the job.
+    pub(crate) fn failed_assertion(&self) -> Option<&str> {
+        if let Stage::Failed(title) = &self.stage { Some(title) } else { None }
+    }
+
+    fn start_over(&mut self) {
+        *self = Self { n_retries: self.n_retries + 1, ..Self::default() };
     }
 }
 
 impl<'a> Interpreter<'a> {
-    /// The next line, or `None` once the job has ended.
-    pub fn line(self, state: &JobState) -> Option<&'a JobLine> {
-        self.job.lines.get(state.line)
+    /// The name of the client's function.
+    pub fn name(self) -> &'a str {
+        let program = &self.code.model.program;
+        let mut names = program.reachable_from(self.declared.function).into_iter();
+        names.find_map(|it| Some(program.name_of(it)).filter(|it| !it.is_empty())).unwrap_or("job")
     }
 
-    /// Whether the client is past the first line of an attempt, and the job has not ended.
-    pub fn is_working(self, state: &JobState) -> bool {
-        (1..self.job.lines.len()).contains(&state.line)
+    /// What the client does next. This is the only place that decides it.
+    ///
+    /// # Errors
+    /// Fails if a request's arguments are invalid. The message starts with their line.
+    pub fn next(self, run: &JobRun, clock: Clock) -> Result<Next, String> {
+        let Some(Standing { process, stop, .. }) = self.standing(run, clock)? else {
+            return Ok(Next::Nothing);
+        };
+        Ok(match (stop, run.wakes_at_ms) {
+            (Stop::Request(request), _) => {
+                let command = requests::command(self, &request, run.settlement);
+                let problem = |problem| self.code.at(self.span_of(&process), problem);
+                Next::Request(Box::new(command.map_err(problem)?))
+            }
+            (_, Some(at_ms)) => Next::Waking(at_ms),
+            _ => Next::Local,
+        })
     }
 
-    /// Whether a request's idempotency key differs in each attempt.
-    pub(crate) fn has_random_key(self) -> bool {
-        let is_random = |key: &mut Label| key.as_str() == RANDOM;
-        self.job
-            .requests()
-            .any(|it| it.command.clone().idempotency_key_mut().is_some_and(is_random))
+    /// Where the client stands. `None` once its job has ended.
+    pub fn place(self, run: &JobRun) -> Option<Place> {
+        let Standing { process, stop, .. } = self.standing(run, Clock::default()).ok()??;
+        let call = match stop {
+            Stop::Request(request) => request.call.name,
+            Stop::Sleep(_) => "sleep",
+            _ => "clock",
+        };
+        let span = self.span_of(&process);
+        Some(Place { line: self.code.step_line(span)?, call, span })
     }
 
-    /// The next line's request, with the values that the client knows now.
-    pub fn command(self, state: &JobState, now_ms: u64) -> Option<ClientCommand> {
-        self.command_with(state, &|sum| self.evaluate(sum, state, now_ms).into())
+    /// Where the log's latest move of the client has left it, or else its start. `None` once its job has
+    /// ended.
+    pub fn logged_place(self, latest: Option<&JobState>) -> Option<(usize, String)> {
+        match latest {
+            None => (self.code.runtime.place)(self, &JobRun::default())
+                .map(|it| (it.line, it.call.to_owned())),
+            Some(JobState { line, call: Some(call), .. }) => Some((*line, call.to_string())),
+            // An earlier release logged only the line.
+            Some(JobState { line, .. }) => {
+                let gap = self.gaps().into_iter().find(|gap| gap.line == *line)?;
+                Some((gap.line, gap.call.to_string()))
+            }
+        }
     }
 
-    /// The next line's request, with `resolve` applied to each sum. A caller that records ordinary
-    /// commands uses it to write a variable as `A.balance`.
-    pub fn command_with(
+    /// Whether the client stands at the line with this index, or further down in the same function.
+    pub fn has_reached(self, run: &JobRun, line: usize) -> bool {
+        let standing = self.standing(run, Clock::default()).ok().flatten();
+        standing.is_none_or(|it| {
+            let trace = it.process.trace(&self.code.model.program);
+            trace.into_iter().any(|span| self.code.is_at_or_below(span, line))
+        })
+    }
+
+    /// Takes the result of the [next](Self::next) step, which only a request has, and runs the code
+    /// that follows. Returns `None` if the client stays where it is, to send its request again.
+    pub(crate) fn advance(
         self,
-        state: &JobState,
-        resolve: &dyn Fn(&Value) -> Value,
-    ) -> Option<ClientCommand> {
-        let mut command = self.line(state)?.request()?.command.clone();
-        for value in command.values_mut() {
-            *value = resolve(value);
+        run: &mut JobRun,
+        outcome: Option<&Outcome>,
+        clock: Clock,
+    ) -> Result<Option<Turn>, String> {
+        let Some(Standing { mut process, stop, mut tracer }) = self.standing(run, clock)? else {
+            return Ok(None);
+        };
+        let first_id = tracer.n_ids;
+        match (stop, outcome) {
+            (Stop::Request(request), Some(outcome)) => {
+                run.settlement = None;
+                let Some(result) = responses::take(self, run, &request, outcome) else {
+                    return Ok(None);
+                };
+                process.resume(result);
+            }
+            (Stop::Clock, _) => process.resume(Ok(clock.now())),
+            _ if run.wakes_at_ms.take().is_some() => process.resume(Ok(Value::Undefined)),
+            _ => {}
         }
-        if let Some(key) = command.idempotency_key_mut() {
-            match key.as_str() {
-                ME => *key = self.key.clone(),
-                RANDOM => *key = random_key(self.key, state.n_retries),
-                _ => {}
+        let stop = tracer.run(&mut process, clock, Role::Condition)?;
+        let Tracer { n_ids, mut turn, .. } = tracer;
+        if turn.repeated.is_some() {
+            let has_failed = outcome.is_some_and(|it| Response::from(it) != Response::Accepted);
+            let is_start = self.start(run.n_retries, first_id)?.process == process;
+            if has_failed && run.process().map_or(is_start, |before| *before == process) {
+                return Ok(None);
+            }
+            if is_start {
+                run.start_over();
+                return Ok(Some(Turn { kind: JobTurn::Retries, ..turn }));
             }
         }
-        if let ClientCommand::Send {
-            request: Request::Lock(Lock { value, .. }) | Request::Unlock(Unlock { value }),
-            ..
-        } = &mut command
-            && *value == crate::client::nonce_of(&self.job.name)
-        {
-            *value = crate::client::nonce_of(self.client);
+        run.n_ids = n_ids;
+        match stop {
+            Stop::Request(_) | Stop::Clock => run.stage = Stage::Working(process),
+            Stop::Sleep(ms) => {
+                (run.stage, run.wakes_at_ms) = (Stage::Working(process), Some(clock.run_ms + ms));
+            }
+            Stop::Returned(_) => *run = JobRun { stage: Stage::Ended, ..JobRun::default() },
+            Stop::AssertionFailed(title) => {
+                *run = JobRun { stage: Stage::Failed(title), ..JobRun::default() };
+            }
+            Stop::Threw(_) => {
+                self.crash(run);
+                turn.kind = if run.has_ended() { JobTurn::Stops } else { JobTurn::Retries };
+            }
         }
-        Some(command)
+        Ok(Some(turn))
     }
 
-    /// Takes the next line's response and its value, and moves on. A sleep ends as `Accepted`.
-    /// Returns `None` if the client stays on its line.
-    pub fn receive(
-        self,
-        state: &mut JobState,
-        (response, value): (Response, i64),
-        now_ms: u64,
-    ) -> Option<Turn<'a>> {
-        let line = self.line(state)?;
-        let (mut next, mut turn) = (state.line + 1, JobTurn::Continues);
-        if let Some(request) = line.request() {
-            state.locks.retain(|lock| Some(lock) != request.releases());
-            if response == Response::Accepted {
-                remember(state, request, value);
-            } else {
-                let on_failure = self.on_failure(line, request, response);
-                match on_failure {
-                    OnFailure::Resend => return None,
-                    OnFailure::Continue => {}
-                    OnFailure::Retry | OnFailure::Stop => {
-                        state.will_retry = on_failure == OnFailure::Retry;
-                        next = next.max(self.first_final());
-                    }
+    /// Starts the job over, or ends it, without its `finally` blocks.
+    pub(crate) fn crash(self, run: &mut JobRun) {
+        match self.declared.retries {
+            true => run.start_over(),
+            false => *run = JobRun { stage: Stage::Ended, ..JobRun::default() },
+        }
+    }
+
+    /// `None` once the job has ended.
+    fn standing(self, run: &JobRun, clock: Clock) -> Result<Option<Standing<'a>>, String> {
+        let Standing { mut process, mut tracer, .. } = match &run.stage {
+            Stage::Starting => self.start(run.n_retries, 0)?,
+            Stage::Working(process) => {
+                let tracer = self.tracer(run.n_retries, run.n_ids);
+                Standing { process: process.clone(), stop: Stop::Clock, tracer }
+            }
+            Stage::Ended | Stage::Failed(_) => return Ok(None),
+        };
+        let stop = tracer.run(&mut process, clock, Role::Request)?;
+        Ok(Some(Standing { process, stop, tracer }))
+    }
+
+    /// An attempt before its first step, whose random IDs are numbered from `first_id`.
+    fn start(self, n_retries: u32, first_id: u32) -> Result<Standing<'a>, String> {
+        let (program, mut tracer) = (&self.code.model.program, self.tracer(n_retries, first_id));
+        let mut process = Process::start(program, self.declared.function);
+        let stop = process.run(program, &mut tracer).map_err(|it| self.code.at(it.span, it))?;
+        if !matches!(stop, Stop::Request(_) | Stop::Sleep(_) | Stop::Clock) {
+            let problem =
+                format!("{}'s function ends before its first request: await one", self.client);
+            return Err(self.code.at(self.declared.span, problem));
+        }
+        Ok(Standing { process, stop, tracer })
+    }
+
+    fn tracer(self, n_retries: u32, n_ids: u32) -> Tracer<'a> {
+        let (condition, exit, repeated, passed) = Default::default();
+        let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed };
+        Tracer { interpreter: self, n_retries, n_ids, turn }
+    }
+
+    /// The innermost code that the user has written, on the way to a process's next step.
+    fn span_of(self, process: &Process) -> Span {
+        let trace = process.trace(&self.code.model.program);
+        trace.into_iter().rfind(|span| self.code.step_line(*span).is_some()).unwrap_or_default()
+    }
+}
+
+impl Clock {
+    fn now(self) -> Value {
+        Value::Number(START_MS + self.run_ms.cast_signed() + self.offset_ms)
+    }
+}
+
+impl Tracer<'_> {
+    /// Runs a process to its next step. A `job` line has no step for the clock, which a condition
+    /// reads at once and a request reads when it is sent. So this also passes the clock in that `role`.
+    fn run(&mut self, process: &mut Process, clock: Clock, role: Role) -> Result<Stop, String> {
+        let Interpreter { code, .. } = self.interpreter;
+        for _ in 0..CLOCK_READS_MAX {
+            match process.run(&code.model.program, self).map_err(|it| code.at(it.span, it))? {
+                Stop::Clock if code.role(self.interpreter.span_of(process)) == Some(role) => {
+                    process.resume(Ok(clock.now()));
                 }
-                if on_failure == OnFailure::Stop {
-                    turn = JobTurn::Stops;
+                stop => return Ok(stop),
+            }
+        }
+        let span = self.interpreter.span_of(process);
+        Err(code.at(span, function::Error::endless(span)))
+    }
+}
+
+impl Host for Tracer<'_> {
+    /// It is a hash, so that a run can be repeated.
+    fn random_id(&mut self) -> Option<Arc<str>> {
+        let later = if self.n_ids == 0 { String::new() } else { format!(" {}", self.n_ids) };
+        let text = format!("{} {}{later}", self.n_retries, self.interpreter.client);
+        self.n_ids += 1;
+        Some(format!("r{:06x}", fnv1a_32(text.into_bytes()) >> 8).into())
+    }
+
+    fn observe(&mut self, span: Span, passage: Passage) {
+        match passage {
+            Passage::Loop => self.turn.repeated = Some(span),
+            Passage::Assertion => self.turn.passed.push(span),
+            Passage::Exit { exit, is_last } => {
+                let condition = exit.condition.filter(|_| self.interpreter.code.is_own_exit(span));
+                self.turn.passed.extend(condition.map(|_| span));
+                if is_last {
+                    (self.turn.kind, self.turn.condition) = (JobTurn::Stops, condition);
+                } else if condition.is_some()
+                    && matches!(exit.kind, ExitKind::Continue | ExitKind::Throw)
+                {
+                    (self.turn.exit, self.turn.condition) = (Some(span), condition);
                 }
             }
         }
-        Some(self.advance(state, next, (turn, None), now_ms))
     }
-
-    /// Starts the job over, or ends it, without its `finally` lines.
-    pub fn crash(self, state: &mut JobState) {
-        state.will_retry = !self.job.gives_up;
-        self.end_attempt(state);
-    }
-
-    fn on_failure(self, line: &JobLine, request: &JobRequest, response: Response) -> OnFailure {
-        let is_rejected = response == Response::Rejected;
-        match request.on_failure {
-            // A `finally` line fails only if it gets no response.
-            _ if line.is_final && is_rejected => OnFailure::Continue,
-            Some(stated) if stated != OnFailure::Resend || !is_rejected => stated,
-            _ if line.is_final => OnFailure::Continue,
-            // The client waits for its lock.
-            _ if request.acquires().is_some() => OnFailure::Resend,
-            _ if self.job.gives_up => OnFailure::Stop,
-            _ => OnFailure::Retry,
-        }
-    }
-
-    fn first_final(self) -> usize {
-        self.job.lines.partition_point(|line| !line.is_final)
-    }
-
-    /// Moves to the first request or sleep that is due, from the line `next` on.
-    fn advance(
-        self,
-        state: &mut JobState,
-        next: usize,
-        mut turn: Turn<'a>,
-        now_ms: u64,
-    ) -> Turn<'a> {
-        (state.line, state.wakes_at_ms) = (next, None);
-        while let Some(line) = self.line(state) {
-            if !self.is_due(line, state, now_ms) {
-                state.line += 1;
-                continue;
-            }
-            match line.action {
-                JobAction::Request(_) => return turn,
-                JobAction::Sleep(ms) => {
-                    state.wakes_at_ms = Some(now_ms + ms);
-                    return turn;
-                }
-                JobAction::Stop => turn = (JobTurn::Stops, line.condition.as_ref()),
-                JobAction::Retry => (state.will_retry, turn.1) = (true, line.condition.as_ref()),
-            }
-            state.line = self.first_final();
-        }
-        if state.will_retry {
-            turn.0 = JobTurn::Retries;
-        }
-        self.end_attempt(state);
-        turn
-    }
-
-    fn end_attempt(self, state: &mut JobState) {
-        *state = match state.will_retry {
-            true => JobState { n_retries: state.n_retries + 1, ..JobState::default() },
-            false => JobState { line: self.job.lines.len(), ..JobState::default() },
-        };
-    }
-
-    /// A client doesn't release a lock that it hasn't acquired in this attempt.
-    fn is_due(self, line: &JobLine, state: &JobState, now_ms: u64) -> bool {
-        let lacks = |lock| {
-            let mut own = self.job.requests().filter_map(JobRequest::acquires);
-            !state.locks.contains(lock) && own.any(|(name, _)| name == lock)
-        };
-        let holds = |it: &JobCondition| {
-            let [left, right] = [&it.left, &it.right].map(|sum| self.evaluate(sum, state, now_ms));
-            it.comparison.compare(left.into(), right.into())
-        };
-        !line.request().and_then(JobRequest::releases).is_some_and(lacks)
-            && line.condition.as_ref().is_none_or(holds)
-    }
-
-    /// A variable that a skipped line would have set is 0.
-    fn evaluate(self, sum: &Value, state: &JobState, now_ms: u64) -> i64 {
-        let lookup = |term: &Term| {
-            let Term::Variable(name) = term else { return None };
-            let own = state.variables.iter().find(|(own, _)| own == name);
-            Some(own.map_or_else(
-                || match name.as_str() {
-                    NOW => deadlines::clock_at(now_ms),
-                    ME => self.number,
-                    _ => 0,
-                },
-                |(_, value)| *value,
-            ))
-        };
-        // An object rejects a value that is this large.
-        sum.evaluate(lookup).unwrap_or(i64::MAX)
-    }
-}
-
-fn remember(state: &mut JobState, request: &JobRequest, value: i64) {
-    let acquired = request.acquires().map(|(lock, _)| lock);
-    state.locks.extend(acquired.filter(|lock| !state.locks.contains(lock)).cloned());
-    let Some(name) = &request.variable else { return };
-    match state.variables.binary_search_by(|(own, _)| own.cmp(name)) {
-        Ok(position) => state.variables[position].1 = value,
-        Err(position) => state.variables.insert(position, (name.clone(), value)),
-    }
-}
-
-/// The number that a response gives a job's variable. A key that has no value counts as 0.
-pub fn value_of(outcome: &Outcome) -> i64 {
-    match outcome {
-        Outcome::Reply(Reply::Resource(FenceReply::Value { value, .. })) => value.unwrap_or(0),
-        Outcome::Reply(Reply::Lease(LeaseReply::Granted { token, .. })) => {
-            token.get().cast_signed()
-        }
-        Outcome::Reply(Reply::Provider(reply)) => reply.value().unwrap_or(0),
-        _ => 0,
-    }
-}
-
-/// The values in an object that a job can change. A lock has none, and a value of 0 is left out.
-pub(crate) fn stored_values(record: &ObjectRecord) -> Vec<(&str, i64)> {
-    let mut values: Vec<_> = match record {
-        ObjectRecord::Resource(it) => {
-            it.values.iter().map(|(k, v)| (k.as_str(), v.value)).collect()
-        }
-        ObjectRecord::Shard(it) => it.state.iter().map(|(k, v)| (k.as_str(), *v)).collect(),
-        ObjectRecord::Provider(it) => it
-            .totals
-            .iter()
-            .map(|total| (total.action.as_str(), total.count.cast_signed()))
-            .collect(),
-        _ => Vec::new(),
-    };
-    values.retain(|(_, value)| *value != 0);
-    values
-}
-
-/// Stands for a random ID. It is a hash, so that a run can be repeated.
-fn random_key(own: &Label, n_retries: u32) -> Label {
-    let hash = fnv1a_32(format!("{n_retries} {own}").into_bytes());
-    Label::try_from(format!("r{:06x}", hash >> 8)).unwrap_or_else(|_| own.clone())
 }

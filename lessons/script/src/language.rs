@@ -5,6 +5,7 @@
 
 mod amend;
 mod ambiguity;
+mod blocks;
 mod client_command;
 mod default_rules;
 mod job;
@@ -28,13 +29,13 @@ use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
 pub use amend::{amend, with_steps};
+pub use blocks::{needs_compiler, with_model_files};
 pub use client_command::{ClientCommand, GrantRef, ProviderOperation};
-pub use job::{
-    JOB_LINES_MAX, Job, JobAction, JobCommand, JobCondition, JobFault, JobLine, JobRequest,
-    OnFailure,
-};
+pub use job::{JobCommand, JobFault, ScriptModel};
 pub use normalize::lines;
 pub use object_command::ObjectCommand;
+pub use parse::job_lines::{Job, JobAction, JobCondition, JobLine, JobRequest, OnFailure};
+pub(crate) use parse::models::Readers;
 pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
 pub use rule::rule_formula;
@@ -56,9 +57,11 @@ pub struct Script {
     pub colocations: Vec<Colocation>,
     /// What must be true of the stored values: `rule "No overdraft" ledger.balance >= 0`.
     pub rules: Vec<StatedRule>,
-    /// The jobs that clients run.
+    /// The code that clients run. A variant has at most one model.
+    pub models: Vec<ScriptModel>,
+    /// The `job` lines that some of those models were printed from.
     pub jobs: Vec<Job>,
-    /// The kinds of fault that the search injects. If empty, [the usual ones](JobFault::USUAL).
+    /// The kinds of fault that the search injects. If empty, those of the model.
     pub faults: Vec<JobFault>,
     /// The commands that run before the first step.
     pub setup: Vec<Line>,
@@ -127,6 +130,12 @@ impl Script {
         };
         self.variants.clear();
         self.colocations.retain_mut(|colocation| selects(&mut colocation.only));
+        let others = Vec::from_iter(self.models.extract_if(.., |model| !selects(&mut model.only)));
+        // An object that only another variant's model declares leaves with that model.
+        let has = |models: &[ScriptModel], node: &NodeId| {
+            models.iter().any(|model| !model.code.is_converted() && model.code.nodes.contains(node))
+        };
+        self.declarations.objects.retain(|node| has(&self.models, node) || !has(&others, node));
         self.jobs.retain_mut(|job| selects(&mut job.only));
         self.setup.retain_mut(selects_line);
         self.steps.retain_mut(|step| {

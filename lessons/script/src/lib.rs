@@ -25,13 +25,14 @@
 //! 2. [`runner`], which performs the commands and checks the assertions.
 //! 3. [`client`], which builds one client's requests and tracks what it believes.
 //! 4. [`driver`], the runner's only route to a clock and a lab. [`sim_driver`] implements it in memory.
-//! 5. [`job`], which interprets a client's job, and [`search`], which tries every order of its lines.
+//! 5. [`job`], which runs a client's function, and [`search`], which tries every order of its steps.
 //!
 //! Invariant: outcomes are hard-coded only in assertions. Everything else comes from the objects.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
 pub mod client;
+pub mod compiler;
 pub mod driver;
 pub mod job;
 pub mod runner;

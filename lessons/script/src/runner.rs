@@ -99,6 +99,7 @@ pub struct Runner<D> {
     lab_events: Vec<TraceEvent>,
     next_step: usize,
     is_set_up: bool,
+    has_lost_job: bool,
     /// Whether the current command came from the user and not from the script.
     is_manual: bool,
     /// `Some` while manual commands are being recorded into the script.
@@ -126,11 +127,12 @@ impl<D: Driver + 'static> Runner<D> {
             held: None,
             watchdogs: Watchdog::of_jobs(&script, variant),
             delayed_objects: Vec::new(),
-            log: Log::default(),
+            log: Log::new(script.judge(variant)),
             lab_seq: now_ms * 1_000,
             lab_events: Vec::new(),
             next_step: 0,
             is_set_up: false,
+            has_lost_job: false,
             is_manual: false,
             recording: None,
             manual_actions: Vec::new(),
@@ -139,7 +141,8 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
-    /// Resumes a run from the end of `log`, in the variant and on the time that the log records.
+    /// Resumes a run from the end of `log`, in the variant and on the time that the log records. A job
+    /// that can't take its logged steps, as in a log of an earlier release, [is lost](Self::has_lost_job).
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
         let chosen = log.iter().rev().find_map(|event| match event.kind.marker()? {
             Marker::Variant(id) => Some(id.as_str()),
@@ -149,8 +152,11 @@ impl<D: Driver + 'static> Runner<D> {
         let mut runner = Self::new(script, &variant, driver);
         let now_ms = runner.driver.now_ms();
         for (name, client) in &mut runner.clients {
-            *client = Client::restore(name.clone(), now_ms, log)
-                .with_value_names(&runner.script.declarations);
+            let job = runner.script.interpreter(&variant, name.as_str());
+            match Client::restore(name.clone(), job, now_ms, log) {
+                Some(restored) => *client = restored.with_value_names(&runner.script.declarations),
+                None => runner.has_lost_job = true,
+            }
         }
         let mut offsets_ms = BTreeMap::new();
         for event in log {
@@ -183,13 +189,20 @@ impl<D: Driver + 'static> Runner<D> {
         // Setup may have been interrupted, so rerun it if it sends requests and no step has begun.
         // That is safe: an account that is already open just reports it.
         let is_client_command = |line: &Line| matches!(line.command, Command::Client { .. });
-        let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_client_command);
+        let setup = runner.script.setup_with_default_rules(&variant).unwrap_or_default();
+        let has_begun = log.iter().any(|event| matches!(event.kind, TraceKind::JobMoved { .. }));
+        let may_be_incomplete = last.is_none() && !has_begun && setup.iter().any(is_client_command);
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
         runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.held = HeldTime::restore(log);
         runner.restore_watchdogs();
         runner.log.extend(log.iter().cloned());
         runner
+    }
+
+    /// Whether a client's place in its job could not be restored. The run then needs a new lab.
+    pub fn has_lost_job(&self) -> bool {
+        self.has_lost_job
     }
 
     /// The script.
@@ -293,14 +306,18 @@ impl<D: Driver + 'static> Runner<D> {
         if let Some(ScriptError { line, text, problem }) = self.script.ambiguity(&self.variant) {
             return Err(RunError { line, command: text, problem });
         }
+        let mut setup = self.setup_lines().map_err(|problem| RunError {
+            line: 0,
+            command: "model".to_owned(),
+            problem,
+        })?;
         self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
         for (key, names) in self.script.declarations.values.clone() {
             self.queue_lab_event(TraceKind::ValuesNamed { key, names });
         }
-        for rule in self.script.rules.clone() {
+        for rule in Vec::from_iter(self.script.stated_rules(&self.variant).cloned()) {
             self.queue_lab_event(TraceKind::RuleStated { rule });
         }
-        let mut setup = self.script.setup_with_default_rules(&self.variant);
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
         // After another change to the object's rules, the preset undoes that change and must run.

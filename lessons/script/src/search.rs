@@ -4,7 +4,11 @@
 //! use script::search::{Search, Status};
 //!
 //! let script = script::parse(
-//!     "clients A B\nprovider stripe\nrule Once stripe.charges <= 1\njob bill\ncharge stripe amount=49",
+//!     r#"import { clients, provider, rule } from "fencepost";
+//!        const stripe = provider();
+//!        async function bill() { await stripe.charge(49); }
+//!        clients({ A: bill, B: bill });
+//!        rule("Once", () => stripe.charges <= 1);"#,
 //! )?;
 //! let progress = Search::new(&script, "")?.advance(usize::MAX)?;
 //! assert_eq!((progress.status, progress.n_faults), (Status::Broken, 0));
@@ -42,7 +46,7 @@ use rustc_hash::FxBuildHasher;
 
 use crate::Script;
 use coverage::Coverage;
-use fair_run::{Ending, FairRun, IdleExits};
+use fair_run::{Ending, FairRun, IdleExits, Survey};
 pub use moves::{Mishap, Move};
 use objects::id;
 pub use progress::{Caveat, Progress, Request, Status};
@@ -74,6 +78,8 @@ struct Origin {
     n_faults: u8,
     /// How often each client has started over, and then how often any has for a loop.
     n_retries: [u8; CLIENTS_MAX + 1],
+    /// The iterations of loops within each client's attempt, as far as they are free.
+    n_loops: [u8; CLIENTS_MAX],
     has_fair_run: bool,
 }
 
@@ -90,6 +96,8 @@ pub struct Search<'a> {
     faults_max: u8,
     /// The retries that a run without faults needs for its loops. They come before any others.
     n_iterations: u8,
+    /// The iterations within one attempt of such a run. Each further one counts as a retry.
+    loops_max: u8,
     states_max: usize,
     /// In the order of their faults, and then of their moves. A state is stored again, with the next
     /// number, only if a run reaches it with more attempts left for some client.
@@ -116,7 +124,7 @@ impl<'a> Search<'a> {
     /// Runs a variant's setup.
     ///
     /// # Errors
-    /// Fails if the script has no job or no rule, is too large, or has a fault in its setup.
+    /// Fails if the script has no model or no rule, is too large, or has a fault in its setup.
     pub fn new(script: &'a Script, variant: &str) -> Result<Self, String> {
         Self::after(script, variant, &[])
     }
@@ -124,7 +132,7 @@ impl<'a> Search<'a> {
     /// Like [`Self::new`], but every run starts with these moves, which count as no fault.
     pub fn after(script: &'a Script, variant: &str, opening: &[Move]) -> Result<Self, String> {
         let mut system = setup::system(script, variant)?;
-        let (idle_exits, n_iterations) = fair_run::survey(&mut system)?;
+        let Survey { idle_exits, n_iterations, loops_max } = fair_run::survey(&mut system)?;
         let mut state = system.first;
         for next in opening {
             state = system.apply(&state, *next)?.ok_or("an opening move is not possible")?.state;
@@ -133,6 +141,7 @@ impl<'a> Search<'a> {
             system,
             faults_max: FAULTS_MAX,
             n_iterations: n_iterations.try_into().unwrap_or(u8::MAX),
+            loops_max: loops_max.try_into().unwrap_or(u8::MAX),
             states_max: STATES_MAX,
             states: IndexSet::default(),
             origins: Vec::new(),
@@ -164,7 +173,7 @@ impl<'a> Search<'a> {
     /// Continues from up to `n_states` states.
     ///
     /// # Errors
-    /// Fails if a line of a job can't be run, as when it uses a lease that it hasn't acquired.
+    /// Fails if a function or a rule can't go on, as when it reads a field of `null`.
     pub fn advance(&mut self, n_states: usize) -> Result<Progress, String> {
         for _ in 0..n_states {
             if self.result.is_some() {
@@ -219,21 +228,35 @@ impl<'a> Search<'a> {
                 n_moves: origin.n_moves + 1,
                 n_faults: self.n_faults,
                 n_retries: origin.n_retries,
+                n_loops: origin.n_loops,
                 has_fair_run: false,
             };
             let is_looping = origin.n_retries[CLIENTS_MAX] < self.n_iterations;
-            if let Some(client) = step.retrying {
-                next.n_retries[if is_looping { CLIENTS_MAX } else { client }] += 1;
+            let repeating = step.line.filter(|it| it.repeated.is_some()).map(|it| it.client);
+            match (step.retrying, repeating) {
+                (Some(client), _) => {
+                    next.n_retries[if is_looping { CLIENTS_MAX } else { client }] += 1;
+                    next.n_loops[client] = 0;
+                }
+                (_, Some(client)) if origin.n_loops[client] < self.loops_max => {
+                    next.n_loops[client] += 1
+                }
+                (_, Some(client)) => next.n_retries[client] += 1,
+                _ => {}
             }
             let n_states = self.states.len();
-            let reached = self.visit(step.state, next, step.state.objects != state.objects)?;
+            let may_break = step.state.objects != state.objects
+                || step.line.is_some_and(|it| self.system.has_ended(&step.state, it.client));
+            let reached = self.visit(step.state, next, may_break)?;
             if self.result.is_some() {
                 return Ok(());
             }
             // A run that retries into a known state may do so forever, and never reach the bound. A
             // poll is finished at once, or else its story would have every poll up to the bound.
-            let is_poll = !is_looping && step.line.is_some_and(|it| self.system.takes_retry(it));
-            if !is_faulty && (step.retrying.is_some() && reached < n_states || is_poll) {
+            let is_poll = !is_looping && step.line.is_some_and(|it| it.exit.is_some());
+            if !is_faulty
+                && (step.retrying.or(repeating).is_some() && reached < n_states || is_poll)
+            {
                 self.finish(reached)?;
             }
         }
@@ -241,24 +264,19 @@ impl<'a> Search<'a> {
     }
 
     /// Stores a state unless it is known, and ends the search if it breaks a rule. Returns its index.
-    fn visit(
-        &mut self,
-        state: State,
-        origin: Origin,
-        has_new_values: bool,
-    ) -> Result<usize, String> {
+    fn visit(&mut self, state: State, origin: Origin, may_break: bool) -> Result<usize, String> {
         let mut number = 0;
         while let (index, false) = self.states.insert_full((state, number)) {
-            let known = self.origins[index].n_retries;
-            if known.iter().zip(origin.n_retries).all(|(known, new)| *known <= new) {
+            let used = |it: Origin| it.n_retries.into_iter().chain(it.n_loops);
+            if used(self.origins[index]).zip(used(origin)).all(|(known, new)| known <= new) {
                 return Ok(index);
             }
             number += 1;
         }
         let (index, is_over) = (self.origins.len(), self.system.is_over(&state));
         self.origins.push(origin);
-        if (has_new_values || is_over)
-            && let Some(rule) = self.coverage.judge(&self.system, &state, is_over)
+        if (may_break || is_over)
+            && let Some(rule) = self.coverage.judge(&self.system, &state, is_over)?
         {
             self.fail(Ending::Broken(rule), self.path(index), self.n_faults)?;
         }
@@ -333,7 +351,7 @@ impl<'a> Search<'a> {
 
     fn fail(&mut self, ending: Ending, moves: Vec<Move>, n_faults: u8) -> Result<(), String> {
         let (status, subject) = match ending {
-            Ending::Broken(rule) => (Status::Broken, self.system.script.rules[rule].title.clone()),
+            Ending::Broken(rule) => (Status::Broken, self.system.rules[rule].title.clone()),
             Ending::Stuck(client) => (Status::Stuck, self.system.name(client).to_owned()),
             Ending::Done | Ending::Endless(_) => return Ok(()),
         };

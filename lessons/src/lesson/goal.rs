@@ -68,8 +68,8 @@ pub struct MoveText {
 impl Goal {
     /// Notes the job that the goal's variant has in `script`.
     pub fn with_job(self, script: &Script) -> Self {
-        let lines = script.jobs_of(&self.variant).take(1).flat_map(|job| &job.lines);
-        Self { job: lines.map(|line| line.verb().to_owned()).collect(), ..self }
+        let gaps = script.interpreters(&self.variant).into_iter().take(1).flat_map(|it| it.gaps());
+        Self { job: gaps.map(|gap| gap.call.to_string()).collect(), ..self }
     }
 
     /// Whether the goal replaces this step.

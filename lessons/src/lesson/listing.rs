@@ -14,13 +14,16 @@ pub struct Listing {
 }
 
 /// One line of a [`Listing`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListingLine {
     /// The highlighted code.
     pub html: String,
     /// The operation of the request that a client sends on this line, such as `write`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operation: Option<String>,
+    /// In a model's function, the index by which the log names this line, if a client can stand on it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub step_line: Option<usize>,
     /// What a coordinator or a participant does on this line, such as `vote-yes`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub activity: Option<String>,

@@ -22,7 +22,10 @@ pub(super) fn add(lesson: &mut Lesson, page: &Page) -> Result<(), String> {
     lesson.focus = build(&script, &front_matter.invariants)?;
     lesson.invariants.clone_from(&front_matter.invariants);
     for (id, (title, text)) in &page.listings {
-        let listing = listing::read(id, title, text);
+        let listing = match text.trim().strip_prefix("model ") {
+            Some(names) => listing::of_model(id, title, names, &page.models),
+            None => listing::read(id, title, text),
+        };
         lesson.listings.push(listing.map_err(|problem| format!("code {id}: {problem}"))?);
     }
     let maps = maps::read(page, &script).map_err(|problem| format!("map: {problem}"))?;

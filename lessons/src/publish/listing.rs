@@ -1,6 +1,9 @@
 //! Parses a lesson's `## code ID: Title` sections.
 
+use std::collections::BTreeMap;
+
 use protocol::object::Operation;
+use script::job::Interpreter;
 
 use super::page::fenced_block;
 use crate::html::highlight::{JAVASCRIPT, line_html};
@@ -8,8 +11,6 @@ use crate::lesson::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
-/// Marks a job's `stop` line, so that the marked lines are the job's lines, in order.
-const STOP: &str = "stop";
 
 /// `text` is one fenced block. A line can end with `// fix`, and then with `// @OPERATION` or
 /// `// at ACTIVITY`. In SQL, these start with `--`.
@@ -35,7 +36,7 @@ fn read_line(line: &str, keywords: &[&str], comment: &str) -> Result<ListingLine
     };
     let (line, operation) = match line.rsplit_once(&format!(" {comment} @")) {
         Some((line, name)) => {
-            if name != STOP && Operation::ALL.iter().all(|it| it.as_str() != name) {
+            if Operation::ALL.iter().all(|it| it.as_str() != name) {
                 return Err(format!("`{name}` is not an operation"));
             }
             (line, Some(name.to_owned()))
@@ -43,16 +44,38 @@ fn read_line(line: &str, keywords: &[&str], comment: &str) -> Result<ListingLine
         None => (line, None),
     };
     let code = line.strip_suffix(&format!(" {comment} fix")).unwrap_or(line);
+    Ok(ListingLine { operation, activity, is_fix: code != line, ..plain_line(code, keywords)? })
+}
+
+fn plain_line(code: &str, keywords: &[&str]) -> Result<ListingLine, String> {
     if code.chars().count() > COLUMNS_MAX {
         return Err(format!("shorten `{code}` to {COLUMNS_MAX} columns"));
     }
-    Ok(ListingLine {
-        html: line_html(code, keywords),
-        operation,
-        activity,
-        arguments: Vec::new(),
-        is_fix: code != line,
-    })
+    Ok(ListingLine { html: line_html(code, keywords), ..ListingLine::default() })
+}
+
+/// Reads `model fenced.ts after locked.ts`: the functions of the first model, in which each line that the
+/// second lacks is part of the fix.
+pub(super) fn of_model(
+    id: &str,
+    title: &str,
+    names: &str,
+    models: &BTreeMap<String, String>,
+) -> Result<Listing, String> {
+    let source = |name: &str| models.get(name).ok_or_else(|| format!("add models/{name}"));
+    let (own, before) = names.split_once(" after ").unwrap_or((names, names));
+    let script = script::parse(source(own)?).map_err(|error| format!("{own}: {error}"))?;
+    let code = script.code("").ok_or_else(|| format!("{own} is not a model"))?;
+    let mut unchanged = Vec::from_iter(source(before)?.lines().map(str::trim));
+    let gaps = Vec::from_iter(script.interpreters("").into_iter().flat_map(Interpreter::gaps));
+    let mut lines = Vec::new();
+    for (index, text) in code.listing() {
+        let twin = unchanged.iter().position(|other| *other == text.trim());
+        let is_fix = twin.map(|position| unchanged.remove(position)).is_none();
+        let step_line = gaps.iter().find(|gap| gap.source_line == index).map(|gap| gap.line);
+        lines.push(ListingLine { is_fix, step_line, ..plain_line(text, JAVASCRIPT)? });
+    }
+    Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines })
 }
 
 /// The safeguards that the first call in `lines` passes. They are read from the code, because a

@@ -34,6 +34,8 @@ pub(super) struct Page {
     pub(super) directives: Vec<Directive>,
     /// Each listing's title and text, by ID.
     pub(super) listings: BTreeMap<String, (String, String)>,
+    /// The lesson's models, by file name, which a listing can show.
+    pub(super) models: BTreeMap<String, String>,
     pub(super) variants: BTreeMap<String, String>,
     pub(super) steps: BTreeMap<String, StepText>,
     pub(super) goals: BTreeMap<String, GoalText>,
@@ -98,6 +100,11 @@ enum Section {
 }
 
 impl Page {
+    /// A lesson's text, with the models that its listings can show.
+    pub(super) fn of(source: &super::Source) -> Result<Self, String> {
+        Ok(Self { models: source.models.clone(), ..Self::parse(&source.markdown)? })
+    }
+
     pub(super) fn parse(markdown: &str) -> Result<Self, String> {
         let (fields, body) = front_matter::split(markdown)?;
         let mut page = Self {
@@ -105,6 +112,7 @@ impl Page {
             intro: String::new(),
             directives: Vec::new(),
             listings: BTreeMap::new(),
+            models: BTreeMap::new(),
             variants: BTreeMap::new(),
             steps: BTreeMap::new(),
             goals: BTreeMap::new(),

@@ -10,7 +10,7 @@ pub(super) fn read(step: &StepText) -> Result<PullRequest, String> {
     let (description, code) = block.ok_or("end the text with one `js` block")?;
     let lines_html: Vec<_> = code.lines().map(javascript_line_html).collect();
     let index = |word: String| {
-        let number = word.parse().ok().filter(|it| (1..=lines_html.len()).contains(it));
+        let number = word.parse::<usize>().ok().filter(|it| (1..=lines_html.len()).contains(it));
         number.map(|it| it - 1).ok_or_else(|| format!("the code has no line {word}"))
     };
     let words = step.directives.iter().filter(|it| it.name == "review").flat_map(|it| it.words());

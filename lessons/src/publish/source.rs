@@ -1,7 +1,10 @@
 //! Reads a lesson's folder. The files are not compiled in, so editing one recompiles nothing.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+
+use script::with_model_files;
 
 use super::Problems;
 use crate::manifest;
@@ -22,6 +25,8 @@ pub struct Source {
     pub attempts: Option<String>,
     /// `measure.txt`: a script whose steps are measured instead of animated.
     pub measure: Option<String>,
+    /// The files in `models`, by name.
+    pub models: BTreeMap<String, String>,
 }
 
 impl Source {
@@ -33,12 +38,21 @@ impl Source {
                 .map_err(|error| Problems(vec![format!("{FOLDER}/{slug}/{name}: {error}")]))
         };
         let optional = |name: &str| folder.join(name).exists().then(|| read(name)).transpose();
+        let mut models = BTreeMap::new();
+        for entry in fs::read_dir(folder.join("models")).into_iter().flatten().flatten() {
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if entry.path().extension().is_some_and(|extension| extension == "ts") {
+                models.insert(name.clone(), read(&format!("models/{name}"))?);
+            }
+        }
+        let with_models = |text: String| with_model_files(&text, |name| models.get(name).cloned());
         Ok(Self {
             slug,
             markdown: read("text.md")?,
-            script: read("script.txt")?,
-            attempts: optional("attempts.txt")?,
+            script: with_models(read("script.txt")?),
+            attempts: optional("attempts.txt")?.map(with_models),
             measure: optional("measure.txt")?,
+            models,
         })
     }
 

@@ -23,7 +23,9 @@ use test_support::{script_folders, sweep};
 const START_MS: u64 = 1_700_000_000_000;
 
 fn script_in(folder: &Path) -> Script {
-    let text = fs::read_to_string(folder.join("script.txt")).unwrap();
+    let read = |name: &str| fs::read_to_string(folder.join(name)).ok();
+    let text =
+        script::with_model_files(&read("script.txt").unwrap(), |it| read(&format!("models/{it}")));
     parse(&text).unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
 }
 

@@ -7,6 +7,7 @@
 //! Checkers see only effects. They do not know which rules are enabled.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::ids::{Label, NodeId};
 use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, ValueNames};
@@ -32,7 +33,8 @@ pub use ledger::{Books, Update, WriteEffect};
 use register::Lineage;
 pub use retries::is_unkeyed;
 pub use stated::{
-    Breach, Comparison, Condition, Field, RULES_MAX, RuleHistory, RuleTerm, StatedRule,
+    Breach, Comparison, Condition, Field, Judge, RULES_MAX, RuleCode, RuleHistory, RuleTerm,
+    StatedRule,
 };
 
 /// An invariant violation.
@@ -90,6 +92,17 @@ impl Checkers {
     /// Creates checkers for an empty log.
     pub fn new() -> Self {
         Self::default()
+    }
+
+    /// Also judges the rules of a model.
+    pub fn with_judge(mut self, judge: Option<Arc<dyn Judge>>) -> Self {
+        self.stated.judge = judge;
+        self
+    }
+
+    /// What judges the rules of a model.
+    pub fn judge(&self) -> Option<Arc<dyn Judge>> {
+        self.stated.judge.clone()
     }
 
     /// The violations so far, in log order.

@@ -85,6 +85,9 @@ fn named_operation(event: &TraceEvent, names: &Names) -> Option<TraceKind> {
 fn lab_sentence(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::LabCreated => "The lab is created.".to_owned(),
+        TraceKind::RuleStated { rule } if rule.is_assertion() => {
+            format!("Assertion “{}”.", literal(&rule.title))
+        }
         TraceKind::RuleStated { rule } => {
             format!("Rule “{}”: `{}`.", literal(&rule.title), rule_formula(rule))
         }

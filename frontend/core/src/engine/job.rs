@@ -4,17 +4,14 @@ pub mod report;
 #[cfg(test)]
 mod tests;
 
-use lessons::html::highlight::line_html;
+use lessons::html::highlight::{JAVASCRIPT, line_html};
 use protocol::ids::{Label, NodeId};
-use protocol::trace::{JobState, TraceKind};
-use script::job::Interpreter;
-use script::{Job, JobLine, Script};
+use protocol::trace::{JobTurn, TraceKind};
+use script::Script;
+use script::job::{Gap, Interpreter};
 
 use crate::engine::stage::{Act, Control, Line, Listing, Marker};
 use crate::playback::{Client, Playback, Snapshot, Tone};
-
-const KEYWORDS: &[&str] =
-    &["job", "stop", "retry", "if", "or", "finally", "continue", "resend", "sleep"];
 
 /// A press on one of a job's controls.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,64 +22,70 @@ pub enum Press {
     PauseBefore(Label, usize),
 }
 
-/// Each client that has a job, with its place after `cursor` events.
+/// A client's place in its job, by the log.
+pub(super) struct Place<'a> {
+    pub(super) interpreter: Interpreter<'a>,
+    /// The index of its next line, and the name of the call there. `None` once its job has ended.
+    pub(super) next: Option<(usize, String)>,
+    /// Whether it is past the first step of an attempt.
+    pub(super) is_working: bool,
+}
+
+/// The place of each client that has a job, after `cursor` events.
 pub(super) fn places<'a>(
     script: &'a Script,
     variant: &str,
     log: &Playback,
     cursor: usize,
-) -> Vec<(Interpreter<'a>, JobState)> {
+) -> Vec<Place<'a>> {
     let place = |interpreter: Interpreter<'a>| {
         let mut own =
             log.slice(0..cursor).rev().filter(|it| it.node.name() == interpreter.client.as_str());
-        let state = own.find_map(|event| match &event.kind {
-            TraceKind::JobMoved { state, .. } => Some((**state).clone()),
+        let latest = own.find_map(|event| match &event.kind {
+            TraceKind::JobMoved { turn, state, .. } => Some((*turn, &**state)),
             _ => None,
         });
-        (interpreter, state.unwrap_or_default())
+        let next = interpreter.logged_place(latest.map(|(_, state)| state));
+        let goes_on = matches!(latest, Some((JobTurn::Continues | JobTurn::Stops, _)));
+        Place { interpreter, is_working: goes_on && next.is_some(), next }
     };
-    let clients = script.declarations.clients.iter();
-    clients.filter_map(|client| script.interpreter(variant, client.as_str())).map(place).collect()
+    script.interpreters(variant).into_iter().map(place).collect()
 }
 
 pub(super) fn is_paused(snapshot: &Snapshot, client: &Label) -> bool {
     snapshot.client(&NodeId::Client(client.clone())).is_some_and(Client::is_paused)
 }
 
-/// The index in the listing of a job's first line. Several jobs share it, each below its heading.
-fn offset(script: &Script, variant: &str, job: &Job) -> usize {
-    let earlier = script.jobs_of(variant).take_while(|other| other.name != job.name);
-    let has_heading = script.jobs_of(variant).count() > 1;
-    earlier.map(|other| other.lines.len() + 1).sum::<usize>() + usize::from(has_heading)
+/// The index in the listing of a gap's line.
+fn position(shown: &[(usize, &str)], gap: &Gap) -> usize {
+    shown.partition_point(|(index, _)| *index < gap.source_line)
 }
 
-/// The jobs' code at the snapshot's cursor, if the script has any.
+/// The clients' functions at the snapshot's cursor, if the script has any.
 pub fn listing(
     script: &Script,
     variant: &str,
     log: &Playback,
     snapshot: &Snapshot,
 ) -> Option<Listing> {
-    let line = |code: &str| Line { html: line_html(code, KEYWORDS), ..Line::default() };
-    let jobs = Vec::from_iter(script.jobs_of(variant));
-    let (mut lines, has_several) = (Vec::new(), jobs.len() > 1);
-    for job in &jobs {
-        lines.extend(has_several.then(|| line(&format!("job {}", job.name))));
-        let indent = if has_several { "  " } else { "" };
-        lines.extend(job.lines.iter().map(|own| line(&format!("{indent}{}", own.text))));
-    }
-    for (interpreter, state) in places(script, variant, log, log.after_response(snapshot.cursor)) {
+    let shown = script.code(variant)?.listing();
+    let line =
+        |(_, code): &(usize, &str)| Line { html: line_html(code, JAVASCRIPT), ..Line::default() };
+    let mut lines = Vec::from_iter(shown.iter().map(line));
+    for Place { interpreter, next, .. } in
+        places(script, variant, log, log.after_response(snapshot.cursor))
+    {
         let Some(badge) = log.names().badge(interpreter.client.as_str()) else { continue };
-        if interpreter.line(&state).is_some() {
-            let line = &mut lines[offset(script, variant, interpreter.job) + state.line];
+        let gap =
+            next.and_then(|(line, _)| interpreter.gaps().into_iter().find(|it| it.line == line));
+        if let Some(line) = gap.and_then(|gap| lines.get_mut(position(&shown, &gap))) {
             line.markers.push(Marker::new(badge.letter, Some(badge.color)));
             if is_paused(snapshot, interpreter.client) {
                 line.gap_note = Some((Tone::Fault, "paused here".to_owned()));
             }
         }
     }
-    let title = if has_several { "Jobs".to_owned() } else { format!("Job {}", jobs.first()?.name) };
-    Some(Listing::new(title, lines))
+    Some(Listing::new("Your code".to_owned(), lines))
 }
 
 /// Step on each client's card, and a pause in each gap, for the lab's `latest` state.
@@ -93,22 +96,20 @@ pub fn controls(
     latest: &Snapshot,
 ) -> Vec<Control<Press>> {
     let mut all = Vec::new();
-    for (interpreter, state) in places(script, variant, log, log.len()) {
-        let (client, next) = (interpreter.client, interpreter.line(&state));
+    for Place { interpreter, next, .. } in places(script, variant, log, log.len()) {
+        let (client, shown) = (interpreter.client, interpreter.code.listing());
         let can_run = next.is_some() && !is_paused(latest, client);
-        let detail = next.map_or("done", JobLine::verb);
+        let (line, detail) = next.as_ref().map_or((0, "done"), |(line, call)| (*line, call));
         let press = Press::Command(format!("{client} next"));
         let step = Control::on_card(Act::Step, client.as_str(), client.as_str(), press);
         all.push(step.with_detail(detail).enabled_if(can_run));
-        let requests = interpreter.job.lines.iter().enumerate().skip(1);
-        for (index, request) in requests.filter_map(|(index, it)| Some((index, it.request()?))) {
-            let (before, moment) = (
-                offset(script, variant, interpreter.job) + index,
-                format!("before line {}: {}", index + 1, request.verb),
-            );
-            let press = Press::PauseBefore(client.clone(), index);
+        let first = interpreter.logged_place(None).map(|(line, _)| line);
+        for gap in interpreter.gaps().into_iter().filter(|gap| Some(gap.line) != first) {
+            let moment = format!("before line {}: {}", gap.line + 1, gap.call);
+            let (before, press) =
+                (position(&shown, &gap), Press::PauseBefore(client.clone(), gap.line));
             let pause = Control::in_gap(Act::Pause, client.as_str(), before, &moment, press);
-            all.push(pause.enabled_if(can_run && index >= state.line));
+            all.push(pause.enabled_if(can_run && !interpreter.is_past(line, gap.line)));
         }
     }
     all

@@ -1,12 +1,13 @@
 //! A client's program: a job that updates a balance.
 //!
 //! Every program is written for a deposit of $20, under the lease `lock`, to the resource `ledger` or
-//! the shard `wallet`. A [`Call`] runs one with [the job interpreter](script::job), and puts its own
+//! the shard `wallet`. A [`Call`] runs one line by line, and puts its own
 //! objects, TTL and amount into each request.
 //!
 //! Invariant: a program's listing and its requests are views of the same job.
 
 mod call;
+mod interpreter;
 mod lesson;
 mod listing;
 pub mod markers;

@@ -96,8 +96,8 @@ pub struct Client {
     pub outcomes: Vec<Outcome>,
     /// Whether the client emits no events, and is known only from its requests to objects.
     pub is_untraced: bool,
-    /// Its place in its job.
-    pub(super) job: JobState,
+    /// Its place in its job, once it has moved.
+    pub(super) job: Option<JobState>,
     /// What it does next in its job, if the script gives it one.
     pub(crate) job_status: Option<String>,
 }
@@ -157,7 +157,7 @@ impl Client {
             pending_read: None,
             outcomes: Vec::new(),
             is_untraced: false,
-            job: JobState::default(),
+            job: None,
             job_status: None,
         }
     }

@@ -128,7 +128,7 @@ impl Snapshot {
             TraceKind::ClientPaused => client.activity = Activity::Paused { since_ms: at_ms },
             TraceKind::ClientResumed { .. } => client.activity = Activity::Idle,
             TraceKind::JobMoved { turn, state, .. } => {
-                client.job.clone_from(state);
+                client.job = Some((**state).clone());
                 match turn {
                     JobTurn::Retries => client.reads.clear(),
                     JobTurn::Crashes => {

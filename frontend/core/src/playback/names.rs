@@ -210,7 +210,7 @@ mod tests {
             let script = parse(&fs::read_to_string(file).unwrap()).unwrap();
             // A job's example stands for a user's script, which keeps its own names.
             let uses_roles = Playback::for_script(&script, "").names().uses_roles;
-            assert_eq!(uses_roles, script.jobs.is_empty(), "{}", script.title);
+            assert_eq!(uses_roles, script.models.is_empty(), "{}", script.title);
         }
         for (name, log, _) in shortest_wins() {
             assert!(log.names().uses_roles, "{name}");

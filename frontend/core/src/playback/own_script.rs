@@ -2,6 +2,7 @@
 
 use protocol::fence::Stored;
 use protocol::ids::{NodeId, ObjectKind};
+use script::job::Code;
 use script::runner::experiment::is_user_action;
 use script::{ClientCommand, Command, Script};
 
@@ -28,32 +29,30 @@ impl Snapshot {
             self.objects.extend(position.map(|position| others.remove(position)));
         }
         self.objects.append(&mut others);
-        if script.has_jobs(variant) {
-            self.show_jobs(script, variant);
+        if let Some(code) = script.code(variant) {
+            self.show_jobs(script, variant, code);
         }
     }
 
     /// Shows the system in the terms of its jobs: each client's next request, each state even
     /// before it is written, and tokens only if a job has one.
-    fn show_jobs(&mut self, script: &Script, variant: &str) {
+    fn show_jobs(&mut self, script: &Script, variant: &str, code: &Code) {
         for client in &mut self.clients {
             let Some(interpreter) = script.interpreter(variant, client.node.name()) else {
                 continue;
             };
-            client.job_status = Some(match interpreter.line(&client.job) {
-                Some(line) => format!("next: {}", line.verb()),
+            client.job_status = Some(match interpreter.logged_place(client.job.as_ref()) {
+                Some((_, call)) => format!("next: {call}"),
                 None => "job ended".to_owned(),
             });
         }
-        let commands = || script.job_requests(variant).map(|it| &it.command);
-        self.emphasis.names.hides_tokens =
-            !commands().any(|it| matches!(it, ClientCommand::Acquire { .. }));
-        for command in commands() {
-            if let ClientCommand::Read { resource, key, .. }
-            | ClientCommand::Write { resource, key, .. } = command
-                && self.emphasis.names.is_state(key.as_str())
-                && let Some(object) =
-                    self.object_mut(&NodeId::Object(ObjectKind::Resource, resource.clone()))
+        self.emphasis.names.hides_tokens = !code.makes_request("acquire");
+        let objects = code.model.objects.iter().zip(&code.nodes).filter(|_| code.is_converted());
+        for (key, node) in
+            objects.flat_map(|(it, node)| it.initial.keys().map(move |key| (key, node)))
+        {
+            if self.emphasis.names.is_state(key)
+                && let Some(object) = self.object_mut(node)
                 && let State::Resource(resource) = &mut object.state
             {
                 let first = Stored { value: 0, token: 0, version: 0 };
@@ -65,7 +64,10 @@ impl Snapshot {
 
 fn is_only_in_other_variants(script: &Script, variant: &str, object: &NodeId) -> bool {
     let steps = script.steps.iter().map(|step| (step.only.includes(variant), &step.lines));
-    let mut is_used_elsewhere = false;
+    if script.code(variant).is_some_and(|code| code.nodes.contains(object)) {
+        return false;
+    }
+    let mut is_used_elsewhere = script.models.iter().any(|it| it.code.nodes.contains(object));
     for (has_step, lines) in steps.chain([(true, &script.setup)]) {
         for line in lines.iter().filter(|line| addressee(&line.command) == Some(object.name())) {
             if has_step && line.only.includes(variant) {

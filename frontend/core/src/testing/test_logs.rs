@@ -322,8 +322,14 @@ fn run(legs: [(&str, i64); 2]) -> Request {
 /// The log of a lesson's script, played in the simulator.
 pub fn lesson(name: &str, variant: &str) -> Playback {
     let (_, folder) = script_folders().find(|it| it.0 == name).expect("a lesson or a test script");
-    let text = fs::read_to_string(folder.join("script.txt")).expect("a text file");
-    play(parse(&text).expect("a script"), variant)
+    play(script_in(&folder), variant)
+}
+
+fn script_in(folder: &std::path::Path) -> Script {
+    let read = |name: &str| fs::read_to_string(folder.join(name)).ok();
+    let text = read("script.txt").expect("a text file");
+    parse(&script::with_model_files(&text, |name| read(&format!("models/{name}"))))
+        .expect("a script")
 }
 
 /// A named log for every variant of every lesson, plus the test scripts that cover the kinds of
@@ -331,8 +337,7 @@ pub fn lesson(name: &str, variant: &str) -> Playback {
 pub fn all_lessons() -> Vec<(String, Playback)> {
     let mut logs = Vec::new();
     for (_, path) in script_folders() {
-        let text = fs::read_to_string(path.join("script.txt")).expect("a text file");
-        let script = parse(&text).expect("a script");
+        let script = script_in(&path);
         let mut variants: Vec<_> =
             script.variants.iter().map(|variant| variant.id.clone()).collect();
         if variants.is_empty() {
@@ -445,7 +450,7 @@ pub fn shortest_wins() -> Vec<(String, Playback, Snapshot)> {
 /// The sandbox's examples on real time, as a user may have saved them, and then those that hold time.
 pub fn scenarios_on_both_times() -> impl Iterator<Item = Script> {
     // A job always holds time.
-    let real = all_scenarios().filter(|script| script.jobs.is_empty());
+    let real = all_scenarios().filter(|script| script.models.is_empty());
     let real = real.map(|script| Script { holds_time: false, ..script });
     real.chain(all_scenarios().filter(|script| script.holds_time))
 }

@@ -8,7 +8,7 @@
 
 import { readFileSync } from "node:fs";
 
-import { accepted, shard, store, versioned } from "./services.mjs";
+import { shard, store, versioned } from "./services.mjs";
 
 const ADJUST = { call: "adjust(argument)", arguments: [100, 20, -5] };
 const KEYED = { call: "adjust(id, argument)" };
@@ -46,48 +46,6 @@ function kubernetes({ earlier, client }, send) {
   };
 }
 
-/** An invoice, and the provider that charges it. The invoice is due when the run starts. */
-function billing(_, send) {
-  const succeeded = (reply) => accepted(reply, "value", "claimed", "applied", "duplicate", "created", "counted");
-  const read = (key, token) => send("read", "invoices", { key, token }).then(succeeded);
-  const write = (key, value, fields) => send("write", "invoices", { key, value, ...fields }).then(succeeded);
-  const call = (operation, fields) => send(operation, "stripe", fields).then(succeeded);
-  let [now, version] = [0, undefined];
-  return {
-    HOURS: 3_600_000,
-    Date: { now: () => now },
-    invoice: {
-      id: "invoice-7",
-      due: 0,
-      claim: (token) => send("claim", "invoices", { token: Number(token) }).then(succeeded),
-      async isPaid(token) {
-        const reply = await read("status", token && Number(token));
-        [now, version] = [reply.time, reply.version];
-        return reply.value === 1;
-      },
-      markPaid: (token) => write("status", 1, { token: Number(token ?? 0) }),
-      markIfUnpaid: () => write("status", 1, { if_version: version }),
-      async paymentId() {
-        const reply = await read("payment");
-        version = reply.version;
-        return reply.value;
-      },
-      storePaymentId: (id) => write("payment", id, { if_version: version }),
-    },
-    stripe: {
-      charge: (amount, { key } = {}) => call("call", { amount, idempotency_key: key }),
-      create: async (amount) => (await call("create", { amount })).draft,
-      // The lab's `confirm` is both calls in one request: it charges a waiting draft, and reports a charged one.
-      async retrieve(draft) {
-        const { outcome } = await call("confirm", { draft });
-        return { status: outcome === "duplicate" ? "succeeded" : "requires_confirmation" };
-      },
-      confirm: async () => ({ status: "succeeded" }),
-      count: async () => (await call("count", {})).count,
-    },
-  };
-}
-
 const LESSONS = {
   "the-paused-holder": {
     ...ADJUST,
@@ -111,7 +69,6 @@ const LESSONS = {
     },
     listings: { keyed: KEYED, finished: KEYED, marking: KEYED, "account-keys": OBJECT },
   },
-  "charge-a-card-once": { call: "bill(invoice)", arguments: [undefined], scope: billing },
   "two-accounts-one-decision": TRANSFER,
   "the-coordinator-dies": {
     ...TRANSFER,

@@ -64,39 +64,37 @@ fn every_example_command_parses() {
 }
 
 #[test]
-fn the_example_jobs_fail_and_hold_as_the_manual_says() {
+fn the_example_models_fail_and_hold_as_the_manual_says() {
     let page = read("docs/jobs.md");
     let [example, fixed] =
-        [1, 3].map(|nth| page.split("```").nth(nth).unwrap().trim_start_matches("text\n"));
+        [1, 3].map(|nth| page.split("```").nth(nth).unwrap().trim_start_matches("ts\n"));
     let status = |text: &str| {
         Search::new(&parse(text).unwrap(), "").unwrap().advance(usize::MAX).unwrap().status
     };
     assert_eq!(status(example), Status::Broken);
-    let keyed = example.replace("amount=49", "amount=49 id=invoice-7");
+    let keyed = example.replace("charge(49)", r#"charge(49, { key: "invoice-7" })"#);
     assert_eq!(status(&keyed), Status::Broken);
-    assert_eq!(status(&format!("{keyed}faults pause lost-message crash")), Status::Holds);
+    let short = keyed.replace("{ SECONDS,", "{ SECONDS, faults,");
     assert_eq!(
-        status(&format!("{}{fixed}", example.split("job bill").next().unwrap())),
+        status(&format!(r#"{short}faults(["pause", "lost-message", "crash"])"#)),
         Status::Holds
     );
+    let function = &example[example.find("async").unwrap()..example.find("\nclients(").unwrap()];
+    assert_eq!(status(&example.replace(function, fixed)), Status::Holds);
 }
 
 #[test]
-fn every_example_line_of_a_job_parses() {
+fn every_example_rule_compiles() {
     let page = read("docs/jobs.md");
-    let header = "clients A\nserver redis\nlease leader\nresource db\nshard totals\nprovider mailer\n\
-        job work\nread db stock\n";
-    let rows = |heading: &'static str| {
-        page.split("\n\n")
-            .filter(move |it| it.starts_with(heading))
-            .flat_map(|it| it.lines().skip(2))
-    };
-    let requests = rows("| Yours |").flat_map(|row| row.split('`').skip(3).step_by(2));
-    let lines =
-        Vec::from_iter(rows("| Line |").map(|row| row.split('`').nth(1).unwrap()).chain(requests));
-    assert!(lines.len() > 20);
-    for line in lines {
-        let script = parse(&format!("{header}{line}")).unwrap_or_else(|error| panic!("{error}"));
-        assert!(script.setup.is_empty(), "{line}");
+    let example = page.split("```").nth(1).unwrap().trim_start_matches("ts\n");
+    let example = example.replace("{ SECONDS,", "{ SECONDS, assert,");
+    let table = page.split("\n\n").find(|it| it.starts_with("| Code | Checked |")).unwrap();
+    for code in table.lines().skip(2).map(|row| row.split('`').nth(1).unwrap()) {
+        let text = match code.starts_with("assert") {
+            true => example.replace("await stripe", &format!("{code}; await stripe")),
+            false => format!("{example}{code}"),
+        };
+        let script = parse(&text).unwrap_or_else(|error| panic!("{error}"));
+        assert_eq!(script.stated_rules("").count(), 2, "{code}");
     }
 }

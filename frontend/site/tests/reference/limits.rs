@@ -143,7 +143,18 @@ pub(crate) fn sandbox() -> String {
             "Events that the simulator's alarms log during one command",
             count(constant("frontend/src/client/live/fast_forward.rs", "TIMER_EVENTS_MAX")),
         ),
-        ("Lines in a job", count(script::JOB_LINES_MAX as u64)),
+        (
+            "A model, in bytes",
+            count(constant("lessons/function/src/compile.rs", "SOURCE_BYTES_MAX")),
+        ),
+        (
+            "A string in a model, in bytes",
+            count(constant("lessons/function/src/value.rs", "STRING_BYTES_MAX")),
+        ),
+        (
+            "Values in one record or array of a model",
+            count(constant("lessons/function/src/value.rs", "PARTS_MAX")),
+        ),
         ("Clients in a search", count(script::search::CLIENTS_MAX as u64)),
         ("Objects in a search", count(script::search::OBJECTS_MAX as u64)),
         ("Faults in one run of a search", count(script::search::FAULTS_MAX)),

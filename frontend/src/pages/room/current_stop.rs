@@ -77,7 +77,7 @@ impl CurrentStop {
             }
         });
         let script = Memo::new(move |_| match (stop.get()?.content, &*source.read()) {
-            (Content::Scenario(text), _) => script::parse(&text).ok(),
+            (Content::Scenario(text), _) => crate::compiler::parse_tracked(&text).ok(),
             (_, Some(Ok(Source::Lesson(lesson)))) => lesson.parse_script().ok(),
             _ => None,
         });

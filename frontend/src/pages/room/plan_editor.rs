@@ -99,6 +99,8 @@ async fn read_file(file: &web_sys::File) -> Result<String, String> {
 }
 
 pub(super) fn plan_editor(editor: Editor) -> AnyView {
+    // An imported plan can have a model.
+    spawn_local(crate::compiler::load());
     let body = move || {
         let form = editor.form.get();
         untrack(|| form.map_or_else(|| overview(editor), |form| stop_form(editor, form)))

@@ -23,6 +23,14 @@ use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
 
 pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
+    if !script::needs_compiler(text) {
+        return parsed(room, title, text);
+    }
+    let text = text.to_owned();
+    crate::compiler::before(move || parsed(room, title.clone(), &text))
+}
+
+fn parsed(room: InRoom, title: String, text: &str) -> AnyView {
     match script::parse(text) {
         Ok(mut script) => {
             // A script copied from a lesson refers to questions in that lesson's prose.

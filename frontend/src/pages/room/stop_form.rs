@@ -196,6 +196,7 @@ fn picker(
 }
 
 fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
+    wasm_bindgen_futures::spawn_local(crate::compiler::load());
     let available = || {
         // An edited scenario keeps the title of the example that it started from.
         let saved = tracked_library().list(Kind::Scenario).into_iter().filter(|it| !it.is_deleted);

@@ -6,7 +6,6 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
 use super::SandboxState;
-use super::search::has_job;
 use crate::browser::focus::without_scrolling;
 use crate::browser::screen::watch_size;
 use crate::browser::scroll::after_paint;
@@ -18,7 +17,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     let text = document.text;
     let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
     let has_no_steps = move || {
-        !has_changes.get() && sandbox.script.with(|it| it.steps.is_empty() && it.jobs.is_empty())
+        !has_changes.get() && sandbox.script.with(|it| it.steps.is_empty() && it.models.is_empty())
     };
     Effect::new(move |_| {
         if let (Some(error), Some(field), Some(message)) =
@@ -59,7 +58,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 return;
             };
             // A job stays in view, because its steps only say whose turn it is.
-            let has_grown = !has_job(text)
+            let has_grown = !script::needs_compiler(text)
                 && before.is_some_and(|(before, _)| text.starts_with(before.as_str()));
             let is_new = before.is_none_or(|(_, before)| title != before);
             after_paint(move || match frame.try_get_untracked().flatten() {
@@ -124,7 +123,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 <button class="link-button" type="button" hidden=move || *text.read() == sandbox.run.read().scenario.text on:click=discard>"Discard changes"</button>
             </span>
             <span data-testid="saved" hidden=move || !document.is_saved.get()>"Saved"</span>
-            {move || match has_job(&text.read()) {
+            {move || match script::needs_compiler(&text.read()) {
                 true => view! { <a href="/docs/jobs" target="_blank">"How to write a job"</a> },
                 false => view! { <a href="/docs/script-language" target="_blank">"Script language"</a> },
             }}

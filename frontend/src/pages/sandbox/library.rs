@@ -50,7 +50,7 @@ pub(super) fn Library(
         .filter(|(script, _)| *script != new)
         .partition(|(script, _)| script.declarations.of_kind(ObjectKind::Account).next().is_some());
     let (jobs, leases): (Vec<_>, Vec<_>) =
-        leases.into_iter().partition(|(it, _)| !it.jobs.is_empty());
+        leases.into_iter().partition(|(it, _)| !it.models.is_empty());
     let open_new = move |_| {
         is_open.set(false);
         sandbox.open(InitialScenario::at_end(new.clone()));

@@ -6,7 +6,7 @@ use frontend_core::stage::{Control, Report, Scene};
 use frontend_core::wording::capitalize;
 use leptos::prelude::*;
 use script::search::{Progress, Request, Status};
-use script::{Script, with_steps};
+use script::{Script, needs_compiler, with_steps};
 
 use super::SandboxState;
 use crate::client::searcher::Searcher;
@@ -42,14 +42,6 @@ fn searched_variant(script: &Script, open: &str) -> String {
     if is_known { open } else { script.default_variant() }.to_owned()
 }
 
-/// Whether the text has a job, even if it doesn't parse yet.
-pub(super) fn has_job(text: &str) -> bool {
-    text.lines().any(|line| {
-        let mut words = line.split_whitespace().skip_while(|word| word.starts_with('['));
-        words.next().is_some_and(|word| word.eq_ignore_ascii_case("job"))
-    })
-}
-
 /// The button that searches, and the search's result.
 pub(super) fn card(sandbox: SandboxState) -> AnyView {
     let (subject, report) = (RwSignal::new(None), RwSignal::default());
@@ -80,7 +72,7 @@ pub(super) fn card(sandbox: SandboxState) -> AnyView {
             "The search was canceled, so it has no verdict.",
         )),
     });
-    let is_hidden = move || !has_job(&sandbox.document.text.read());
+    let is_hidden = move || !needs_compiler(&sandbox.document.text.read());
     // The count changes too often for a screen reader, so it is outside the report's status.
     let count = move || {
         search.searcher.read().is_some().then(|| view! { <p>{report.read().text.clone()}</p> })
@@ -100,7 +92,8 @@ impl Search {
         self.sandbox.problem.set(None);
         let variant = searched_variant(&script, &self.sandbox.session.variant.get_untracked());
         self.subject.set(subject_of(&text, &variant));
-        let request = Request { script: text, variant: variant.clone() };
+        let request =
+            Request { script: text, variant: variant.clone(), models: script.compiled_models() };
         let request = serde_json::to_string(&request).unwrap_or_default();
         let started = Searcher::start(move |message| {
             let result = message.and_then(|text| {

@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use super::SandboxState;
 use super::builder::Builder;
 use super::command_line::CommandLine;
-use super::search::has_job;
 use crate::browser::focus::{focus_first_button, when_painted};
 use crate::browser::scroll;
 use crate::components::fault_list::fault_list;
@@ -102,7 +101,7 @@ fn commands(sandbox: SandboxState, is_open: Memo<bool>) -> AnyView {
 /// Leads from a script of steps to the search.
 fn job_hint(sandbox: SandboxState) -> impl IntoView {
     view! {
-        <p class="soft" hidden=move || has_job(&sandbox.document.text.read())>
+        <p class="soft" hidden=move || script::needs_compiler(&sandbox.document.text.read())>
             "A script is one order of events. To search every order, "
             <a href="/docs/jobs" target="_blank">"write your clients' code as a job"</a> "."
         </p>

@@ -152,10 +152,12 @@ impl<'a> Compiler<'a> {
                 let arity = if n_arguments > n_parameters { Err(problem) } else { Ok(()) };
                 (Instruction::Call(id, n_arguments), self.functions[id].is_async, arity)
             }
-            Binding::Helper(helper @ (Helper::Sleep | Helper::Assert)) => {
-                let is_sleep = helper == Helper::Sleep;
-                let instruction = if is_sleep { Instruction::Sleep } else { Instruction::Assert };
-                (instruction, is_sleep, helper.signature().check_arity(n_arguments))
+            Binding::Helper(Helper::Sleep) => {
+                (Instruction::Sleep, true, Helper::Sleep.signature().check_arity(n_arguments))
+            }
+            Binding::Helper(Helper::Assert) => {
+                self.assertion(call);
+                return false;
             }
             Binding::Helper(_) => {
                 self.error(call, format!("call `{name}` as a statement at the top level"));
@@ -174,6 +176,16 @@ impl<'a> Compiler<'a> {
         self.arguments(&call.arguments);
         self.emit(call, instruction);
         makes_promise
+    }
+
+    /// An assertion is a rule, so a verdict has to name it before it has run.
+    fn assertion(&mut self, call: &CallExpression<'a>) {
+        let [condition, Argument::StringLiteral(title)] = &call.arguments[..] else {
+            return self
+                .error(call, "write `assert(condition, \"Its title\")`, with a plain string");
+        };
+        self.argument(condition);
+        self.emit(call, Instruction::Assert(title.value.as_str().unwrap_or_default().into()));
     }
 
     /// Returns whether the call can be a request. An object that is passed as an argument is checked

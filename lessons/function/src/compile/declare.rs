@@ -3,11 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::calls::Kind;
+use strum::VariantArray as _;
+
+use crate::calls::{EXISTS, Kind};
 use crate::operators::expected;
 use crate::program::Function;
 use crate::{
-    Client, Error, FunctionId, Model, NoHost, Object, Process, Program, Rule, Span, Stop, Value,
+    Client, Error, Fault, FunctionId, Model, NoHost, Object, Process, Program, Rule, START_MS,
+    Span, Stop, Value,
 };
 
 /// One step of the top level.
@@ -25,7 +28,11 @@ pub(super) enum Action {
     Object(String, Kind),
     Clients,
     Rule,
+    Faults,
 }
+
+/// Time stands still at the top level, so a loop that waits for it would never end.
+const CLOCK_READS_MAX: usize = 100;
 
 type Fields = BTreeMap<Arc<str>, Value>;
 
@@ -35,19 +42,26 @@ pub(super) fn run(functions: Vec<Function>, top_level: Vec<Declared>) -> Result<
     for Declared { action, arguments, span } in top_level {
         let mut values: [Value; 3] = Default::default();
         for (value, function) in values.iter_mut().zip(arguments) {
-            let program = &model.program;
-            let Stop::Returned(result) =
-                Process::start(program, function).run(program, &mut NoHost)?
-            else {
-                let message =
-                    "this fails before any client has started: remove the failure".to_owned();
-                return Err(Error { span, message });
-            };
-            *value = result;
+            *value = evaluate(&model.program, function, span)?;
         }
         model.declare(action, values, span).map_err(|message| Error { span, message })?;
     }
     Ok(model)
+}
+
+fn evaluate(program: &Program, function: FunctionId, span: Span) -> Result<Value, Error> {
+    let mut process = Process::start(program, function);
+    for _ in 0..CLOCK_READS_MAX {
+        match process.run(program, &mut NoHost)? {
+            Stop::Returned(result) => return Ok(result),
+            Stop::Clock => process.resume(Ok(Value::Number(START_MS))),
+            _ => {
+                let message = "this fails before any client has started: remove the failure";
+                return Err(Error { span, message: message.to_owned() });
+            }
+        }
+    }
+    Err(Error::endless(span))
 }
 
 impl Model {
@@ -56,9 +70,22 @@ impl Model {
         match action {
             Action::Constant => self.program.constants.push(first),
             Action::Object(name, kind) => {
-                check_initial(kind, &first)?;
+                let initial = initial_values(kind, first)?;
+                let is_row = kind == Kind::Row;
+                let [option] = options(second, [if is_row { "exists" } else { "fenced" }])?;
+                let (is_missing, is_fenced) = match flag(option)? {
+                    Some(is_on) => (is_row && !is_on, !is_row && is_on),
+                    None => (false, false),
+                };
                 self.program.constants.push(Value::Object(kind, self.objects.len()));
-                self.objects.push(Object { name, kind, initial: first });
+                self.objects.push(Object { name, kind, initial, is_missing, is_fenced, span });
+            }
+            Action::Faults if self.faults.is_some() => {
+                return Err("the faults are already named: list them all in one call".to_owned());
+            }
+            Action::Faults => {
+                let Value::Array(names) = first else { return Err(expected("an array", &first)) };
+                self.faults = Some(names.iter().map(fault).collect::<Result<_, _>>()?);
             }
             Action::Clients => {
                 let [retry] = options(second, ["retry"])?;
@@ -70,7 +97,7 @@ impl Model {
                     let Value::Function(function) = function else {
                         return Err(expected("a function", &function) + ": write `A: () => bill()`");
                     };
-                    self.clients.push(Client { name: name.to_string(), function, retries });
+                    self.clients.push(Client { name: name.to_string(), function, retries, span });
                 }
             }
             Action::Rule => {
@@ -101,24 +128,31 @@ impl Model {
     }
 }
 
-fn check_initial(kind: Kind, initial: &Value) -> Result<(), String> {
-    use Value::{Boolean, Null, Number, Undefined};
-    match (kind, initial) {
-        (Kind::Row, _) => {
-            fields(initial.clone())?.iter().try_for_each(|(name, value)| match value {
-                _ if kind.call(name).is_ok() => {
-                    Err(format!("`{name}` is a row's call: rename the column"))
-                }
-                Number(_) | Value::String(_) | Boolean(_) | Null => Ok(()),
-                other => Err(format!(
-                    "column `{name}` is {}: use a number, a string, a boolean or `null`",
-                    other.noun()
-                )),
-            })
+fn initial_values(kind: Kind, initial: Value) -> Result<Fields, String> {
+    use Value::{Boolean, Null, Number, String as Text};
+    let fields = if kind.parameters().is_empty() { Fields::new() } else { fields(initial)? };
+    for (name, value) in &fields {
+        match (kind, value) {
+            _ if kind.call(name).is_ok() || kind == Kind::Row && &**name == EXISTS => {
+                return Err(format!("{} already has `{name}`: choose another name", kind.noun()));
+            }
+            (_, Number(_)) | (Kind::Row, Text(_) | Boolean(_) | Null) => {}
+            (Kind::Row, other) => {
+                let allowed = "a number, a string, a boolean or `null`";
+                return Err(format!("column `{name}` is {}: use {allowed}", other.noun()));
+            }
+            (_, other) => return Err(format!("key `{name}` is {}: use a number", other.noun())),
         }
-        (_, Undefined | Number(_)) => Ok(()),
-        (_, other) => Err(expected("a number", other)),
     }
+    Ok(fields)
+}
+
+fn fault(name: &Value) -> Result<Fault, String> {
+    let name = name.text()?;
+    name.parse().map_err(|_| {
+        let known = Vec::from_iter(Fault::VARIANTS.iter().map(|it| format!("`{it}`")));
+        format!("there is no fault `{name}`: use {}", known.join(", "))
+    })
 }
 
 fn fields(value: Value) -> Result<Fields, String> {

@@ -250,13 +250,18 @@ impl<'a> Compiler<'a> {
             self.land(has_value);
         }
         match member {
-            MemberExpression::StaticMemberExpression(_)
-                if self.body.function.is_async && self.kind_of(member.object()).is_some() =>
-            {
+            _ if self.body.function.is_async && self.kind_of(member.object()).is_some() => {
                 self.error(member, "only a rule can read a stored value directly: await a request");
             }
             MemberExpression::StaticMemberExpression(it) => {
                 let name = self.field_name(&it.property, it.property.name.as_str());
+                self.emit(member, Instruction::Field(name));
+            }
+            MemberExpression::ComputedMemberExpression(it)
+                if let Expression::StringLiteral(name) = &it.expression
+                    && self.kind_of(member.object()).is_some() =>
+            {
+                let name = self.field_name(&it.expression, name.value.as_str().unwrap_or_default());
                 self.emit(member, Instruction::Field(name));
             }
             MemberExpression::ComputedMemberExpression(it) => {

@@ -65,6 +65,9 @@ impl<'a> Compiler<'a> {
     /// Adds a name to the innermost scope.
     pub(super) fn add_name(&mut self, identifier: &BindingIdentifier<'a>, binding: Binding) {
         let name = identifier.name.as_str();
+        if let Binding::Function { id, .. } = binding {
+            name.clone_into(&mut self.functions[id].name);
+        }
         let scope = self.body.scopes.last_mut().unwrap_or(&mut self.module);
         if scope.insert(name, binding).is_some() {
             self.error(

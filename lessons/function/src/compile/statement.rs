@@ -9,10 +9,10 @@ use oxc_ast::ast::{
 };
 use oxc_span::GetSpan;
 
-use super::Compiler;
-use crate::Value;
+use super::{Compiler, span_of};
 use crate::operators::{Binary, Unary};
 use crate::program::Instruction;
+use crate::{Exit, ExitKind, Span, Value};
 
 /// A statement that `break`, `continue` or `return` has to leave. Its lists have the instructions whose
 /// addresses are not known yet.
@@ -50,7 +50,31 @@ impl<'a> Compiler<'a> {
         self.in_scope(|this| this.statements(&block.body));
     }
 
+    /// Compiles code that runs only if `test` is true, or else only after an error.
+    fn guarded_by(&mut self, test: Option<Span>, compile: impl FnOnce(&mut Self)) {
+        let outer = self.body.guard.replace(test);
+        compile(self);
+        self.body.guard = outer;
+    }
+
+    fn mark_exit(&mut self, statement: &Statement<'a>) {
+        let kind = match statement {
+            Statement::ReturnStatement(_) => ExitKind::Return,
+            Statement::ThrowStatement(_) => ExitKind::Throw,
+            Statement::BreakStatement(_) => ExitKind::Break,
+            Statement::ContinueStatement(_) => ExitKind::Continue,
+            _ => return,
+        };
+        if let Some(condition) = self.body.guard
+            && (condition.is_some() || kind == ExitKind::Return)
+            && self.body.function.is_async
+        {
+            self.emit(statement, Instruction::Exit(Exit { kind, condition }));
+        }
+    }
+
     fn statement(&mut self, statement: &Statement<'a>) {
+        self.mark_exit(statement);
         match statement {
             Statement::EmptyStatement(_)
             | Statement::TSTypeAliasDeclaration(_)
@@ -60,7 +84,7 @@ impl<'a> Compiler<'a> {
             Statement::IfStatement(it) => {
                 self.expression(&it.test);
                 let mut skip = self.emit(&it.test, Instruction::JumpUnless(0));
-                self.statement(&it.consequent);
+                self.guarded_by(Some(span_of(&it.test)), |this| this.statement(&it.consequent));
                 if let Some(alternate) = &it.alternate {
                     let end = self.emit(alternate, Instruction::Jump(0));
                     self.land(std::mem::replace(&mut skip, end));
@@ -302,7 +326,7 @@ impl<'a> Compiler<'a> {
                 }
                 None => _ = this.emit(handler, Instruction::Pop),
             }
-            this.statements(&handler.body.body);
+            this.guarded_by(None, |this| this.statements(&handler.body.body));
         });
         self.land(end);
     }

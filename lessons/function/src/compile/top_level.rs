@@ -14,7 +14,7 @@ use super::scope::Binding;
 use super::{Compiler, span_of, suggestion};
 use crate::calls::{Helper, Kind, UNITS, check_arity};
 use crate::program::Instruction;
-use crate::{Error, FunctionId, Value};
+use crate::{Error, FunctionId, Span, Value};
 
 /// What "fencepost" exports under this name.
 pub(super) fn importable(name: &str) -> Option<Binding> {
@@ -87,8 +87,8 @@ impl<'a> Compiler<'a> {
             Statement::ImportDeclaration(_) | Statement::EmptyStatement(_) => return,
             Statement::ExportDeclaration(export) => Some(&export.declaration),
             Statement::ExpressionStatement(it)
-                if let Some((Binding::Helper(helper @ (Helper::Clients | Helper::Rule)), call)) =
-                    self.callee(&it.expression) =>
+                if let Some((Binding::Helper(helper), call)) = self.callee(&it.expression)
+                    && matches!(helper, Helper::Clients | Helper::Rule | Helper::Faults) =>
             {
                 return items.push(Item::Helper(helper, call));
             }
@@ -171,7 +171,9 @@ impl<'a> Compiler<'a> {
             Item::Function(id, function) => {
                 match function.body.as_deref().filter(|_| !function.generator) {
                     Some(body) => {
-                        self.function(id, &function.params, |this| this.function_body(body))
+                        self.function((id, span_of(function)), &function.params, |this| {
+                            this.function_body(body)
+                        })
                     }
                     None => self.reject(
                         function,
@@ -203,7 +205,11 @@ impl<'a> Compiler<'a> {
                 (Action::Object(name.to_owned(), kind), call, kind.into(), kind.parameters())
             }
             Item::Helper(helper, call) => {
-                let action = if helper == Helper::Clients { Action::Clients } else { Action::Rule };
+                let action = match helper {
+                    Helper::Clients => Action::Clients,
+                    Helper::Faults => Action::Faults,
+                    _ => Action::Rule,
+                };
                 (action, call, helper.into(), helper.signature().parameters)
             }
         };
@@ -212,7 +218,7 @@ impl<'a> Compiler<'a> {
         let takes_functions = match action {
             Action::Clients => Some(true),
             Action::Rule => Some(false),
-            Action::Constant | Action::Object(..) => None,
+            Action::Constant | Action::Object(..) | Action::Faults => None,
         };
         let arguments = call.arguments.iter();
         let arguments =
@@ -228,7 +234,7 @@ impl<'a> Compiler<'a> {
         compile: impl FnOnce(&mut Self),
     ) -> FunctionId {
         let id = self.reserve_function(false);
-        self.in_function(id, |this| {
+        self.in_function(id, Span::default(), |this| {
             this.body.takes_functions = takes_functions;
             compile(this);
             this.emit(node, Instruction::Return);
@@ -237,7 +243,7 @@ impl<'a> Compiler<'a> {
     }
 
     pub(super) fn arrow_function(&mut self, id: FunctionId, arrow: &ArrowFunctionExpression<'a>) {
-        self.function(id, &arrow.params, |this| match &arrow.body {
+        self.function((id, span_of(arrow)), &arrow.params, |this| match &arrow.body {
             ArrowFunctionBody::FunctionBody(body) => this.function_body(body),
             value => this.return_value(value, value.as_expression()),
         });
@@ -245,11 +251,11 @@ impl<'a> Compiler<'a> {
 
     fn function(
         &mut self,
-        id: FunctionId,
+        (id, span): (FunctionId, Span),
         parameters: &FormalParameters<'a>,
         body: impl FnOnce(&mut Self),
     ) {
-        self.in_function(id, |this| {
+        self.in_function(id, span, |this| {
             if let Some(rest) = parameters.rest.as_deref() {
                 this.reject(rest, "a rest parameter", "pass an array");
             }

@@ -7,7 +7,7 @@
 use crate::Random;
 
 const HEADER: &str = r#"import { SECONDS, assert, clients, counter, lease, provider, row, sleep as nap, type Draft } from "fencepost";
-const db = row({ n: 0, s: "" }), total = counter(), lock = lease();
+const db = row({ n: 0, s: "" }), total = counter({ n: 0 }), lock = lease();
 export const api = provider();
 const TTL = 2 * SECONDS, LIMITS = { n: -2, s: `${TTL}` };
 type Pair = { n: number; s: string };
@@ -53,11 +53,11 @@ const NUMBERS: &[&str] = &[
     "sum(#R, #A)",
 ];
 const AWAITED: &[&str] = &[
-    "(await total.add(#N))",
+    "(await api.create(#N))",
     "(await db.read()).n",
     "(await lock.acquire(TTL))",
     "(await api.count())",
-    "(await addTo(total, #N))",
+    "(await addTo(api, #N))",
     "(await #N)",
     "(Date.now() % 100)",
 ];
@@ -114,11 +114,12 @@ const STATEMENTS: &[&str] = &[
     "if (#B && #B) throw new Error(#S);",
     "if (#B && #B) throw { code: #S };",
     "if (#B && #B) throw Error();",
-    "assert(#B || #B || #B, #S);",
+    "assert(#B || #B || #B, \"It holds\");",
 ];
 const REQUESTS: &[&str] = &[
     "await db.write({ n: #X, s: text }, { where: #R });",
     "await db.write({ x, y, maybe });",
+    "await total.add(\"n\", #N);",
     "await nap(Math.abs(#N));",
     "await api.charge(#N, { key: crypto.randomUUID() });",
     "await lock.release(#N);",
@@ -139,7 +140,7 @@ pub(crate) fn model(random: &mut Random) -> String {
     let mut source = format!(
         "{HEADER}const scale = (n: number, by = n + 1): number => n * by % 1000;\n\
          function sum({{ n }}: Pair, items: number[]) {{ for (const item of items) n += item; return n; }}\n\
-         async function addTo(object: any, n: number) {{ return object.add(n); }}\n"
+         async function addTo(object: any, n: number) {{ return object.create(n); }}\n"
     );
     for name in ["first", "second"] {
         let body = writer.fill("#{ #{ return #N;", 3);

@@ -8,6 +8,7 @@ use serde_json::{Value as Json, json};
 use crate::Random;
 
 const REQUESTS_MAX: usize = 60;
+const CLOCK_READS_MAX: usize = 10_000;
 
 pub(crate) struct Run {
     /// Each request or sleep, and then the ending. A run that we stop has no ending.
@@ -18,16 +19,11 @@ pub(crate) struct Run {
 }
 
 #[derive(Default)]
-struct Clock {
-    n_responses: i64,
+struct RandomIds {
     n_ids: u32,
 }
 
-impl Host for Clock {
-    fn now_ms(&self) -> Option<i64> {
-        Some(1_000 + 10 * self.n_responses)
-    }
-
+impl Host for RandomIds {
     fn random_id(&mut self) -> Option<Arc<str>> {
         self.n_ids += 1;
         Some(format!("id-{}", self.n_ids).into())
@@ -47,7 +43,7 @@ fn to_json(value: &Value) -> Json {
             json!({ "$": "error", "code": error.code, "message": error.message })
         }
         Value::Object(_, position) => json!({ "$": "object", "position": position }),
-        Value::Function(_) => json!({ "$": "function" }),
+        Value::Function(_) | Value::Timed(_) => json!({ "$": "function" }),
     }
 }
 
@@ -65,17 +61,24 @@ fn respond(request: &Request, random: &mut Random) -> Result<Value, Value> {
 }
 
 pub(crate) fn run(model: &Model, random: &mut Random) -> Run {
-    let (program, mut clock) = (&model.program, Clock::default());
+    let (program, mut ids) = (&model.program, RandomIds::default());
     let mut process = Process::start(program, model.clients[0].function);
     let (mut events, mut responses, mut is_endless) = (Vec::new(), Vec::new(), false);
+    let mut n_clock_reads = 0;
     let ending = loop {
-        let stop = process.run(program, &mut clock);
+        let stop = process.run(program, &mut ids);
         if let Ok(stop) = &stop {
             // A process is data, and running it again changes nothing.
             let mut copy: Process = serde_json::from_value(json!(process)).unwrap();
-            assert_eq!((&copy.run(program, &mut clock).unwrap(), &copy), (stop, &process));
+            assert_eq!((&copy.run(program, &mut ids).unwrap(), &copy), (stop, &process));
         }
         let response = match stop {
+            Ok(Stop::Clock) if n_clock_reads == CLOCK_READS_MAX => break None,
+            Ok(Stop::Clock) => {
+                process.resume(Ok(Value::Number(1_000 + 10 * responses.len() as i64)));
+                n_clock_reads += 1;
+                continue;
+            }
             Ok(Stop::Request(_) | Stop::Sleep(_)) if responses.len() == REQUESTS_MAX => break None,
             Ok(Stop::Request(request)) => {
                 let arguments = Json::from_iter(request.arguments.iter().map(to_json));
@@ -98,7 +101,6 @@ pub(crate) fn run(model: &Model, random: &mut Random) -> Run {
             Ok(value) => json!({ "value": to_json(value) }),
             Err(error) => json!({ "error": to_json(error) }),
         });
-        clock.n_responses += 1;
         process.resume(response);
     };
     events.extend(ending);

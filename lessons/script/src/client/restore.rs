@@ -12,10 +12,17 @@ use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{Code, ObjectRecord, TraceEvent, TraceKind};
 
 use super::{Belief, Client, KeyRead, Sealed};
+use crate::job::Interpreter;
 
 impl Client {
-    /// Rebuilds the client by replaying `log`. `boot_ms` is the current time.
-    pub fn restore(name: Label, boot_ms: u64, log: &[TraceEvent]) -> Self {
+    /// Rebuilds the client by replaying `log`. `boot_ms` is the current time. Returns `None` if its
+    /// `job` can't take the logged steps.
+    pub fn restore(
+        name: Label,
+        job: Option<Interpreter<'_>>,
+        boot_ms: u64,
+        log: &[TraceEvent],
+    ) -> Option<Self> {
         let mut client = Self::new(name, boot_ms);
         let (node, mut clocks) = (client.node(), HeldClocks::default());
         for (index, event) in log.iter().enumerate() {
@@ -24,17 +31,21 @@ impl Client {
             if event.node == node {
                 client.lamport = client.lamport.max(event.lamport);
                 client.local_seq = client.local_seq.max(event.local_seq);
-                client.replay(log, index);
+                match &event.kind {
+                    TraceKind::JobMoved { turn, state, .. } => {
+                        client.replay_move(job?, *turn, state)?
+                    }
+                    _ => client.replay(log, index),
+                }
             }
         }
-        client
+        Some(client)
     }
 
     fn replay(&mut self, log: &[TraceEvent], index: usize) {
         let event = &log[index];
         match &event.kind {
             TraceKind::ClientPaused => self.paused_since_ms = Some(self.monotonic_ms(event.at_ms)),
-            TraceKind::JobMoved { turn, state, .. } => self.move_job(*turn, (**state).clone()),
             TraceKind::ClientResumed { .. } => self.paused_since_ms = None,
             TraceKind::ClockSet { offset_ms } => self.clock_offset_ms = *offset_ms,
             TraceKind::BeliefGained { lease: NodeId::Object(kind, lease), token, until_ms } => {

@@ -21,8 +21,10 @@ impl Script {
         };
         let of_job = |job: &Job| {
             job.lines.iter().find_map(|line| {
-                let name = count_in_dollars(job, line)?;
-                let problem = format!("`{name}` is a count, not an amount: remove the $");
+                let problem = match count_in_dollars(job, line) {
+                    Some(name) => format!("`{name}` is a count, not an amount: remove the $"),
+                    None => job.missing_read(line)?,
+                };
                 Some(ScriptError { line: line.number, text: line.text.clone(), problem })
             })
         };

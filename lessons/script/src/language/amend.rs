@@ -3,6 +3,7 @@
 //!
 //! The text need not parse, so its lines are recognized one at a time.
 
+use super::blocks::blocks;
 use super::normalize::normalize_punctuation;
 use super::tokens::Tokens;
 use super::{Line, Script, Step, parse_command};
@@ -43,7 +44,7 @@ pub fn with_steps(text: &str, steps: &str) -> String {
     format!("{}\n\n{steps}", header.0.join("\n").trim_end()).trim_end().to_owned() + "\n"
 }
 
-/// A script's lines, split at each `step` line.
+/// A script's lines, split at each `step` line. A model counts as one line.
 struct Source {
     header: Block,
     /// With their IDs.
@@ -56,14 +57,16 @@ struct Block(Vec<String>);
 impl Source {
     fn new(text: &str) -> Self {
         let mut source = Self { header: Block::default(), steps: Vec::new() };
-        for line in text.lines() {
-            if let [keyword, id, ..] = &words(line)[..]
+        for line in blocks(text).map(|(_, block)| block.text()) {
+            if let [keyword, id, ..] = &words(&line)[..]
                 && keyword.eq_ignore_ascii_case("step")
             {
                 source.steps.push((id.clone(), Block::default()));
             }
-            source.last_block().0.push(line.to_owned());
+            source.last_block().0.push(line);
         }
+        // The text's last line break starts no line.
+        source.last_block().0.pop_if(|line| line.is_empty());
         source
     }
 

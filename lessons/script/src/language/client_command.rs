@@ -239,7 +239,7 @@ impl GrantRef {
 
 impl ClientCommand {
     /// The sums in a command that a job can have.
-    pub(crate) fn values_mut(&mut self) -> Vec<&mut Value> {
+    pub fn values_mut(&mut self) -> Vec<&mut Value> {
         let (value, token) = match self {
             Self::Renew { token, .. } | Self::Release { token, .. } => (None, token.as_mut()),
             Self::Claim { under, .. } | Self::Read { under: Some(under), .. } => {
@@ -269,7 +269,7 @@ impl ClientCommand {
     }
 
     /// The request's idempotency key, if it has one.
-    pub(crate) fn idempotency_key_mut(&mut self) -> Option<&mut Label> {
+    pub fn idempotency_key_mut(&mut self) -> Option<&mut Label> {
         match self {
             Self::Acquire { request: id, .. }
             | Self::Write { id, .. }

@@ -21,18 +21,18 @@ fn fence(node: &NodeId, is_on: bool) -> Line {
 impl Script {
     /// The setup, between the default rules that the script's own lines can override and those that
     /// must wait for its opening values.
-    pub(crate) fn setup_with_default_rules(&self, variant: &str) -> Vec<Line> {
+    pub(crate) fn setup_with_default_rules(&self, variant: &str) -> Result<Vec<Line>, String> {
         let (mut before, mut after) = (self.rules_without_lease(variant), Vec::new());
-        let has_job = self.has_jobs(variant);
-        for node in self.declarations.objects.iter().filter(|_| has_job) {
-            let mut commands = self.job_requests(variant).map(|it| &it.command);
-            let is_claimed = commands
-                .any(|it| matches!(it, ClientCommand::Claim { object, .. } if object == node));
+        let Some(code) = self.code(variant) else {
+            return Ok([before, self.setup.clone()].concat());
+        };
+        for (object, node) in code.model.objects.iter().zip(&code.nodes) {
             match node.object_kind() {
-                // A resource checks fencing tokens only if a job claims it.
-                Some(ObjectKind::Resource) if !(is_claimed && self.sets_rules(variant, node)) => {
+                Some(ObjectKind::Resource)
+                    if !(object.is_fenced && self.sets_rules(variant, node)) =>
+                {
                     before.push(fence(node, false));
-                    after.extend(is_claimed.then(|| fence(node, true)));
+                    after.extend(object.is_fenced.then(|| fence(node, true)));
                 }
                 Some(ObjectKind::Shard) => {
                     before.push(rules(node, &[("check_map_epoch", RuleValue::Switch(false))]));
@@ -43,7 +43,12 @@ impl Script {
                 _ => {}
             }
         }
-        [before, self.setup.clone(), after].concat()
+        if let Some(client) = self.declarations.clients.first() {
+            let line =
+                |action| Line::of(Command::Client { client: client.clone(), action, start: false });
+            before.extend((code.runtime.opening_requests)(code)?.into_iter().map(line));
+        }
+        Ok([before, self.setup.clone(), after].concat())
     }
 
     /// Without a lease, no client has a fencing token, so a fence would reject every write. A
@@ -77,7 +82,8 @@ impl Script {
     fn restarts_tokens(&self, variant: &str, lease: &NodeId) -> bool {
         let own = self.initial_rules(variant).filter(|(node, _)| *node == lease);
         let mut named = own.flat_map(|(_, update)| &update.set);
-        self.faults.contains(&JobFault::LostLock)
+        let is_written = self.code(variant).is_some_and(|code| !code.is_converted());
+        (is_written || self.faults.contains(&JobFault::LostLock))
             && !named.any(|(rule, _)| rule == NOTICE_LOST_STORAGE)
     }
 }

@@ -1,246 +1,60 @@
-//! A job's syntax tree: the requests that a client makes, with their control flow.
+//! What a script says about its clients' jobs: their model, and the commands that run them.
 
-use core::fmt::{self, Display, Formatter};
+use std::sync::Arc;
 
-use protocol::ids::{Label, Name, NodeId};
-use protocol::invariant::Comparison;
-use protocol::object::Request;
-use strum::{Display, EnumString, VariantArray};
+pub use function::Fault as JobFault;
+use protocol::provider::Settlement;
 
-use super::{ClientCommand, Script, Value, VariantFilter};
+use super::{Script, VariantFilter};
+use crate::job::Code;
 
-/// The most lines in one job.
-pub const JOB_LINES_MAX: usize = 20;
-
-/// A job. Its first line is a request without a condition, and its `finally` lines come last.
+/// The code that the clients of some variants run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Job {
-    /// The line number of its heading, starting at 1.
-    pub number: usize,
+pub struct ScriptModel {
     /// The variants that have it.
     pub only: VariantFilter,
-    /// The job's name.
-    pub name: Label,
-    /// The clients after `for`. If there are none, every client without another job runs it.
-    pub clients: Vec<Label>,
-    /// `on failure stop`: a failure or a crash ends the job, instead of starting it over.
-    pub gives_up: bool,
-    /// The lines, in order.
-    pub lines: Vec<JobLine>,
-}
-
-/// One line of a [`Job`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct JobLine {
-    /// The line number in the script, starting at 1.
-    pub number: usize,
-    /// The line as its author wrote it, without its comment.
-    pub text: String,
-    /// Whether it starts with `finally`, and so also runs after a failure or a stop.
-    pub is_final: bool,
-    /// The line is skipped unless this holds.
-    pub condition: Option<JobCondition>,
-    /// What the line does.
-    pub action: JobAction,
-}
-
-/// What a [`JobLine`] does.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum JobAction {
-    /// Sends a request.
-    Request(Box<JobRequest>),
-    /// `sleep 10s`: works for this many ms.
-    Sleep(u64),
-    /// `stop if status=paid`: ends the job.
-    Stop,
-    /// `retry if status=busy`: starts the job over.
-    Retry,
-}
-
-/// A request in a job.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct JobRequest {
-    /// Its first word, such as `charge`.
-    pub verb: &'static str,
-    /// The command, as a client with the job's name would run it.
-    pub command: ClientCommand,
-    /// The variable that takes the response's value.
-    pub variable: Option<Label>,
-    /// `or stop`: what follows a failure, if not the default.
-    pub on_failure: Option<OnFailure>,
-    /// `acquire orders ttl=30s watchdog`: whether a timer renews the lease.
-    pub has_watchdog: bool,
-}
-
-/// What a client does if a request is rejected, or gets no response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
-#[strum(serialize_all = "lowercase")]
-pub enum OnFailure {
-    /// Runs the `finally` lines, and starts over.
-    Retry,
-    /// Runs the `finally` lines, and ends the job.
-    Stop,
-    /// Goes on to the next line.
-    Continue,
-    /// Sends the same request again, if it got no response.
-    Resend,
-}
-
-/// The comparison after `if`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct JobCondition {
-    /// The comparison as its author wrote it.
-    pub text: String,
-    /// The sum on the left.
-    pub left: Value,
-    /// How the sums must compare.
-    pub comparison: Comparison,
-    /// The sum on the right.
-    pub right: Value,
+    /// The compiled model.
+    pub code: Arc<Code>,
 }
 
 /// What a script's step tells a client that has a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JobCommand {
-    /// `A next`: runs one line.
+    /// `A next`: takes one step.
     Next,
     /// `A continue`, or `A continue to 4`: runs until the job ends, waits for a lock, or has got to
     /// the line with this index.
     Continue(Option<usize>),
-    /// `crash A`: the process loses its memory, and skips its `finally` lines.
+    /// `crash A`: the process loses its memory, and skips its `finally` blocks.
     Crash,
-    /// `crash A after next`: the next line takes effect, and the process crashes before it goes on.
-    /// After the last line, the job therefore runs again.
+    /// `crash A after next`: the next step takes effect, and the process crashes before it goes on.
+    /// After the last step, the job therefore runs again.
     CrashAfterNext,
-}
-
-/// A kind of fault that the search injects: `faults pause crash`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
-#[strum(serialize_all = "kebab-case")]
-pub enum JobFault {
-    /// A client pauses between two lines.
-    Pause,
-    /// A request times out. It or its response is lost, or it arrives at any later moment.
-    LostMessage,
-    /// A client crashes, at any point from before its first request to after its last.
-    Crash,
-    /// So much time passes that a provider forgets an idempotency key.
-    KeyExpiry,
-    /// A lock service loses its storage.
-    LostLock,
-    /// The network duplicates a request, and the duplicate arrives at any later moment.
-    Duplicate,
-    /// An object is down for a while, so every request to it fails.
-    Outage,
-}
-
-impl JobFault {
-    /// The kinds for a script that names none.
-    pub const USUAL: [Self; 4] = [Self::Pause, Self::LostMessage, Self::Crash, Self::KeyExpiry];
-}
-
-impl JobLine {
-    /// Its first word, apart from `finally` and a variable's name.
-    pub fn verb(&self) -> &'static str {
-        match &self.action {
-            JobAction::Request(request) => request.verb,
-            JobAction::Sleep(_) => "sleep",
-            JobAction::Stop => "stop",
-            JobAction::Retry => "retry",
-        }
-    }
-
-    /// The request, if the line sends one.
-    pub fn request(&self) -> Option<&JobRequest> {
-        if let JobAction::Request(request) = &self.action { Some(request) } else { None }
-    }
-}
-
-impl JobRequest {
-    /// The lock that it acquires, with its TTL in ms.
-    pub fn acquires(&self) -> Option<(&Name, u64)> {
-        match &self.command {
-            ClientCommand::Acquire { lease, ttl_ms, .. } => Some((lease, ttl_ms.get())),
-            ClientCommand::Send {
-                object: NodeId::Object(_, server),
-                request: Request::Lock(lock),
-                ..
-            } => Some((server, lock.ttl_ms.get())),
-            _ => None,
-        }
-    }
-
-    /// The lock that it releases.
-    pub fn releases(&self) -> Option<&Name> {
-        match &self.command {
-            ClientCommand::Release { lease: lock, .. }
-            | ClientCommand::Send {
-                object: NodeId::Object(_, lock),
-                request: Request::Unlock(_),
-                ..
-            } => Some(lock),
-            _ => None,
-        }
-    }
-}
-
-impl Job {
-    /// The requests, in order.
-    pub fn requests(&self) -> impl Iterator<Item = &JobRequest> {
-        self.lines.iter().filter_map(JobLine::request)
-    }
-
-    /// The index of the line that has this very condition.
-    pub(crate) fn line_with(&self, condition: &JobCondition) -> Option<usize> {
-        let is_own = |own: &JobCondition| std::ptr::eq(own, condition);
-        self.lines.iter().position(|line| line.condition.as_ref().is_some_and(is_own))
-    }
-
-    /// Whether a line can start the job over without a failure, as a loop or a poll does.
-    pub fn has_retry_line(&self) -> bool {
-        self.lines.iter().any(|line| line.action == JobAction::Retry)
-    }
-
-    /// The leases that a watchdog renews, each with its TTL in ms.
-    pub fn watched_leases(&self) -> impl Iterator<Item = (&Name, u64)> {
-        self.requests().filter(|it| it.has_watchdog).filter_map(JobRequest::acquires)
-    }
+    /// `delay payment from A`, or `decline payment from A`: if the next request is a confirmation, it
+    /// leaves its payment processing.
+    SlowPayment(Settlement),
 }
 
 impl Script {
-    /// The jobs of `variant`.
-    pub fn jobs_of(&self, variant: &str) -> impl Iterator<Item = &Job> {
-        self.jobs.iter().filter(move |job| job.only.includes(variant))
+    /// The code that the clients of `variant` run.
+    pub fn code(&self, variant: &str) -> Option<&Arc<Code>> {
+        self.models.iter().find(|model| model.only.includes(variant)).map(|model| &model.code)
     }
 
-    /// Whether `variant` has any job.
+    /// Whether any client of `variant` has a job.
     pub fn has_jobs(&self, variant: &str) -> bool {
-        self.jobs_of(variant).next().is_some()
+        self.code(variant).is_some() || self.jobs_of(variant).next().is_some()
     }
 
-    /// Every request in the jobs of `variant`.
-    pub fn job_requests(&self, variant: &str) -> impl Iterator<Item = &JobRequest> {
-        self.jobs_of(variant).flat_map(Job::requests)
+    /// The kinds of fault that the search injects in `variant`.
+    pub fn searched_faults(&self, variant: &str) -> &[JobFault] {
+        let of_model = self.code(variant).and_then(|code| code.model.faults.as_deref());
+        if self.faults.is_empty() { of_model.unwrap_or(&JobFault::USUAL) } else { &self.faults }
     }
 
-    /// The job that `client` runs in `variant`.
-    pub fn job_of(&self, variant: &str, client: &Label) -> Option<&Job> {
-        let own = self.jobs_of(variant).find(|job| job.clients.contains(client));
-        own.or_else(|| self.jobs_of(variant).find(|job| job.clients.is_empty()))
-    }
-
-    /// The kinds of fault that the search injects.
-    pub fn searched_faults(&self) -> &[JobFault] {
-        if self.faults.is_empty() { &JobFault::USUAL } else { &self.faults }
-    }
-}
-
-impl Display for Job {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let keyword = if self.clients.is_empty() { "" } else { " for" };
-        write!(f, "{}job {}{keyword}", self.only, self.name)?;
-        self.clients.iter().try_for_each(|client| write!(f, " {client}"))?;
-        f.write_str(if self.gives_up { "\n  on failure stop\n" } else { "\n" })?;
-        self.lines.iter().try_for_each(|line| writeln!(f, "  {}", line.text))
+    /// The ID of each variant. A script without variants has one with an empty ID.
+    pub(crate) fn variant_ids(&self) -> impl Iterator<Item = &str> {
+        let unnamed = self.variants.is_empty().then_some("");
+        self.variants.iter().map(|variant| variant.id.as_str()).chain(unnamed)
     }
 }

@@ -4,9 +4,9 @@
 //! never creates a new object.
 
 mod client_commands;
-mod job_values;
-mod jobs;
+pub(super) mod job_lines;
 mod lookup;
+pub(super) mod models;
 mod name_errors;
 mod names;
 mod network;
@@ -15,8 +15,10 @@ pub(super) mod value_names;
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::{Invariant, RULES_MAX};
+use protocol::provider::Settlement;
 use protocol::trace::DeliveryMode;
 
+use super::blocks::{Block, blocks};
 use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
@@ -24,6 +26,7 @@ use super::{
     Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
     parse_duration,
 };
+use crate::compiler;
 use client_commands::{parse_client_command, parse_watchdog};
 use lookup::{find_client, find_ignoring_case, find_object, is_name};
 use name_errors::{
@@ -42,20 +45,35 @@ const MISPLACED_DECLARATION: &str =
 /// Parses a script. Returns the first error, with its line number.
 pub fn parse(text: &str) -> Parsed<Script> {
     let mut script = Script::default();
-    for (index, line) in normalize::lines(text).enumerate() {
-        let line = normalize::normalize_punctuation(line);
-        let mut tokens = Tokens::new(index + 1, &line)?;
+    for (number, block) in blocks(text) {
+        let line = match block {
+            Block::Line(line) => normalize::normalize_punctuation(line),
+            Block::Model { heading, source, is_closed } => {
+                let mut tokens = Tokens::new(number, heading.unwrap_or_default())?;
+                let only = parse_variant_filter(&script, &mut tokens)?;
+                let readers = compiler::readers().ok_or_else(|| tokens.error(compiler::MISSING))?;
+                (readers.model)(
+                    &mut script,
+                    only,
+                    (&source, is_closed),
+                    heading.map_or(0, |_| number),
+                )?;
+                continue;
+            }
+        };
+        let mut tokens = Tokens::new(number, &line)?;
         tokens.place = if script.steps.is_empty() { Place::Setup } else { Place::Step };
         tokens.script = text;
         // A rejected line leaves the script unchanged, so retry it with lowercase keywords.
         if let Err(problem) = parse_line(&mut script, &mut tokens) {
             let lowercased =
                 normalize::lowercase_keywords(&line, |word| is_name(&script.declarations, word));
-            let retry = Tokens::new(index + 1, &lowercased)?;
+            let retry = Tokens::new(number, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
         }
     }
-    jobs::check_jobs(&script)?;
+    job_lines::check_jobs(&script)?;
+    compiler::readers().map_or(Ok(()), |readers| (readers.job_lines)(&mut script))?;
     Ok(script)
 }
 
@@ -87,7 +105,7 @@ fn is_keyword(word: &str) -> bool {
     is_declaration(word)
         || COMMANDS.contains(&word)
         || STATEMENTS.contains(&word)
-        || ["note", "wake"].contains(&word)
+        || ["note", "wake", "decline"].contains(&word)
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
@@ -124,13 +142,13 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
                 _ if !script.steps.is_empty() => {
                     Err(tokens.error("declare it above the first step"))
                 }
-                "job" => jobs::parse_heading(script, only, tokens),
+                "job" => job_lines::parse_heading(script, only, tokens),
                 _ if !only.0.is_empty() => Err(tokens.error("declare it for all variants")),
-                _ => jobs::parse_faults(script, tokens),
+                _ => models::parse_faults(script, tokens),
             };
         }
-        _ if only.0.is_empty() && jobs::is_job_line(script, tokens) => {
-            return jobs::parse_job_line(script, tokens);
+        _ if only.0.is_empty() && job_lines::is_job_line(script, tokens) => {
+            return job_lines::parse_job_line(script, tokens);
         }
         Some("machine") => return parse_colocation(script, only, tokens),
         Some("step") => return parse_step(script, only, tokens),
@@ -140,7 +158,7 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let command = parse_command_tokens(&script.declarations, tokens)?;
     tokens.finish()?;
     if let Command::Job(client, _) = &command {
-        jobs::check_client(script, &only, client).map_err(|problem| tokens.error(problem))?;
+        models::check_client(script, &only, client).map_err(|problem| tokens.error(problem))?;
     }
     let line = Line { number: tokens.number, only, command, replies: Vec::new() };
     match script.steps.last_mut() {
@@ -214,9 +232,13 @@ fn parse_rule(script: &mut Script, only: &VariantFilter, tokens: &mut Tokens<'_>
     let rule = super::rule::parse(&script.declarations, tokens)?;
     let problem = if !only.0.is_empty() {
         "a rule applies to all variants: remove the prefix".to_owned()
-    } else if script.rules.iter().any(|other| other.title == rule.title) {
+    } else if script
+        .variant_ids()
+        .flat_map(|it| script.stated_rules(it))
+        .any(|it| it.title == rule.title)
+    {
         format!("rule {:?} already exists: choose another title", rule.title)
-    } else if script.rules.len() == RULES_MAX {
+    } else if script.variant_ids().any(|it| script.stated_rules(it).count() == RULES_MAX) {
         format!("a script can have at most {RULES_MAX} rules: remove one")
     } else {
         script.rules.push(rule);
@@ -380,6 +402,11 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "drop" | "delay" | "duplicate" if matches!(tokens.peek(), Some("request" | "reply")) => {
             network::parse_fault(declarations, &first, tokens)?
         }
+        "delay" | "decline" if tokens.take_all(&["payment", "from"]) => {
+            let settlement =
+                if first == "delay" { Settlement::Succeeds } else { Settlement::Fails };
+            Command::Job(client(declarations, tokens)?, JobCommand::SlowPayment(settlement))
+        }
         "hold" if tokens.peek_second() == Some("from") => {
             network::parse_fault(declarations, &first, tokens)?
         }
@@ -415,7 +442,7 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "note" => Command::Note(tokens.next("the text, in quotation marks")?),
         name if find_client(declarations, name).is_some() => {
             let client = label(tokens, first.clone())?;
-            if let Some(command) = jobs::parse_job_command(tokens)? {
+            if let Some(command) = models::parse_job_command(tokens)? {
                 return Ok(Command::Job(client, command));
             }
             if tokens.take("watchdog") {
@@ -569,7 +596,7 @@ fn assignment(
 
 fn value(declarations: &Declarations, tokens: &Tokens<'_>, text: &str) -> Parsed<Value> {
     if let Some(variables) = &tokens.variables {
-        return job_values::job_value(declarations, variables, tokens, text);
+        return job_lines::values::job_value(declarations, variables, tokens, text);
     }
     let value = Value::parse(text).map_err(|problem| tokens.error(problem))?;
     for client in value.clients() {

@@ -5,20 +5,21 @@ use core::fmt::{self, Display, Formatter};
 use protocol::control::{Crash, Fault, FaultAction, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::object::Request;
-use protocol::provider::CHARGE;
+use protocol::provider::{CHARGE, Settlement};
 use protocol::rules::Preset;
 use protocol::server::Lock;
 use serde_json::Value as Json;
 
+use super::blocks::{BEGIN, END};
 use super::{
     ClientCommand, Colocation, Command, Expectation, FieldExpected, GrantRef, JobCommand, Line,
-    MessageFault, ObjectCommand, Predict, ProviderOperation, ReplyExpected, Script, Step,
-    VariantFilter, duration_text,
+    MessageFault, ObjectCommand, Predict, ProviderOperation, ReplyExpected, Script, ScriptModel,
+    Step, VariantFilter, duration_text,
 };
 
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        if self.holds_time && self.jobs.is_empty() {
+        if self.holds_time && self.jobs.is_empty() && self.models.is_empty() {
             writeln!(f, "time held")?;
         }
         if !self.title.is_empty() {
@@ -27,10 +28,20 @@ impl Display for Script {
         for variant in &self.variants {
             writeln!(f, "variant {} {}", token(&variant.id), quoted(&variant.title))?;
         }
-        if !self.declarations.clients.is_empty() {
-            writeln!(f, "clients{}", spaced(&self.declarations.clients))?;
+        let models = || self.models.iter().filter(|model| !model.code.is_converted());
+        for ScriptModel { only, code } in models() {
+            let gap = if self.title.is_empty() && self.variants.is_empty() { "" } else { "\n" };
+            write!(f, "{gap}{only}{BEGIN}\n{}{END}\n", code.source)?;
         }
-        for object in &self.declarations.objects {
+        let mut clients = self.declarations.clients.clone();
+        clients.retain(|it| {
+            models().flat_map(|it| it.code.interpreters()).all(|own| own.client != it)
+        });
+        if !clients.is_empty() {
+            writeln!(f, "clients{}", spaced(&clients))?;
+        }
+        let objects = self.declarations.objects.iter();
+        for object in objects.filter(|it| models().all(|model| !model.code.nodes.contains(it))) {
             let kind = object.object_kind().map_or("", |kind| kind.as_str());
             writeln!(f, "{kind} {}", object.name())?;
         }
@@ -130,6 +141,12 @@ impl Display for Command {
                 JobCommand::Continue(None) => write!(f, "{client} continue"),
                 JobCommand::Continue(Some(index)) => {
                     write!(f, "{client} continue to {}", index + 1)
+                }
+                JobCommand::SlowPayment(Settlement::Succeeds) => {
+                    write!(f, "delay payment from {client}")
+                }
+                JobCommand::SlowPayment(Settlement::Fails) => {
+                    write!(f, "decline payment from {client}")
                 }
                 JobCommand::Crash => write!(f, "crash {client}"),
                 JobCommand::CrashAfterNext => write!(f, "crash {client} after next"),

@@ -28,8 +28,6 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "values status=unpaid,paid",
                 "Names the values of the key status. Until it is written, it counts as the first.",
             ),
-            ("job audit", "Declares a job, whose requests follow without a client's name."),
-            ("read ledger balance", "Is a line of that job."),
             ("step one \"A acquires\"", "Starts a step, which runs on one press of Next."),
         ],
     ),
@@ -80,7 +78,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "start A run rent alice-30 bob+30",
                 "Starts a $30 transfer between two accounts, without waiting for its response.",
             ),
-            ("A next", "Runs the next line of the client's job. To run the rest, use continue."),
+            ("A next", "Takes the next step of the client's job. To run the rest, use continue."),
             ("finish A", "Waits for the response to a request that began with start."),
         ],
     ),
@@ -191,7 +189,9 @@ mod tests {
     #[test]
     fn examples_parse_and_cover_every_command() {
         let lines = REFERENCE.iter().flat_map(|(_, lines)| *lines).map(|(line, _)| *line);
-        let text = lines.collect::<Vec<_>>().join("\n");
+        let model = "model\nimport { clients, sleep } from 'fencepost';\n\
+            clients({ A: () => sleep(1) });\nend model\nstep one";
+        let text = lines.collect::<Vec<_>>().join("\n").replace("step one", model);
         let script = parse(&text).unwrap_or_else(|error| panic!("{error}"));
         let commands: Vec<_> = script.steps[0].lines.iter().map(|line| &line.command).collect();
         let assert_has = |matches: fn(&Command) -> bool| {

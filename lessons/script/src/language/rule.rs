@@ -43,7 +43,8 @@ pub(super) fn parse(
         }
         None => None,
     };
-    let rule = StatedRule { title, left, comparison, right, is_at_end, is_money, condition };
+    let rule =
+        StatedRule { title, left, comparison, right, is_at_end, is_money, condition, code: None };
     rule.problem().map_or(Ok(rule), |problem| Err(tokens.error(problem)))
 }
 
@@ -153,6 +154,9 @@ pub(super) fn print(f: &mut Formatter<'_>, rule: &StatedRule) -> fmt::Result {
 
 /// The rule's comparison and its condition as a script has them: `stripe.charged <= $49`.
 pub fn rule_formula(rule: &StatedRule) -> String {
+    if let Some(code) = &rule.code {
+        return code.expression.clone().unwrap_or_else(|| "assert".to_owned());
+    }
     let formula = |left: &[RuleTerm], comparison: Comparison, right: &[RuleTerm], is_money| {
         let sum = |terms: &[RuleTerm]| {
             let terms: Vec<_> = terms.iter().map(|term| term_text(term, is_money)).collect();

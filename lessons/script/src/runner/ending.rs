@@ -5,7 +5,6 @@ use protocol::trace::TraceKind;
 
 use super::Runner;
 use super::checks::LOG_TIMEOUT_MS;
-use crate::Job;
 use crate::driver::Driver;
 
 impl<D: Driver + 'static> Runner<D> {
@@ -15,13 +14,14 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     fn may_end(&self) -> bool {
-        self.next_step().is_none() && self.script.rules.iter().any(|rule| rule.is_at_end)
+        self.next_step().is_none()
+            && self.script.stated_rules(&self.variant).any(|rule| rule.is_at_end)
     }
 
     /// Logs the end of the run, if it is due.
     pub(super) async fn log_end(&mut self) -> Result<(), String> {
         // Only the log shows whether a client that polls is idle.
-        if self.may_end() && self.script.jobs_of(&self.variant).any(Job::has_retry_line) {
+        if self.may_end() && self.clients.values().any(|it| self.may_poll(it)) {
             self.flush(None).await?;
             self.read_log().await?;
         }

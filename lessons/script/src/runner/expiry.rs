@@ -34,12 +34,13 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// When a lease's grant, its lock delay or one of its waiters next times out, or a provider's
-    /// key expires.
+    /// key expires or its payment settles.
     pub(super) fn deadline_ms(&self, object: &NodeId) -> Option<u64> {
         let record = match self.log.record(object)? {
             ObjectRecord::Lease(record) => record,
             ObjectRecord::Provider(record) => {
-                let expiry_ms = self.without_skew(object, record.next_expiry_ms()?);
+                let all = record.next_expiry_ms().into_iter().chain(record.next_settlement_ms());
+                let expiry_ms = self.without_skew(object, all.min()?);
                 return Some(expiry_ms).filter(|at_ms| *at_ms > self.time_ms());
             }
             _ => return None,

@@ -6,20 +6,26 @@
 
 use protocol::control::HeldClocks;
 use protocol::ids::NodeId;
-use protocol::trace::field::{FieldValue, record_field};
-use protocol::trace::{JobState, JobTurn, TraceEvent, TraceKind};
+use protocol::invariant::Field;
+use protocol::trace::field::stored_column;
+use protocol::trace::{Iteration, JobState, JobTurn, ObjectRecord, TraceEvent, TraceKind};
 
 use super::Runner;
+use crate::client::Client;
 use crate::driver::Driver;
-use crate::job::deadlines::Deadlines;
-use crate::job::{Interpreter, stored_values};
+use crate::job::{Interpreter, JobRun, stored_values};
 
 impl<D: Driver + 'static> Runner<D> {
+    /// Whether the client has begun its job, and not ended it.
+    pub(super) fn may_poll(&self, client: &Client) -> bool {
+        !client.job().has_ended() && *client.job() != JobRun::default()
+    }
+
     /// Whether a client has yet to end its job, and is not idle. It may not have started.
     pub(super) fn has_open_job(&self) -> bool {
         let open = Vec::from_iter(self.clients.values().filter_map(|client| {
             let interpreter = self.script.interpreter(&self.variant, client.name().as_str())?;
-            interpreter.line(client.job()).map(|_| (interpreter, client.job()))
+            (!client.job().has_ended()).then_some((interpreter, client.job()))
         }));
         let is_idle = |(interpreter, _): &(Interpreter<'_>, _)| {
             let start = last_poll(&self.log, &NodeId::Client(interpreter.client.clone()));
@@ -28,38 +34,66 @@ impl<D: Driver + 'static> Runner<D> {
         !open.iter().all(is_idle)
     }
 
-    /// Whether a deadline was still ahead at the event with the index `start`.
-    fn has_deadline(&self, clients: &[(Interpreter<'_>, &JobState)], start: usize) -> bool {
+    /// Whether a deadline was still ahead at the event with the index `start`, or a payment is processing.
+    fn has_deadline(&self, clients: &[(Interpreter<'_>, &JobRun)], start: usize) -> bool {
         let mut clocks = HeldClocks::default();
         self.log[..start].iter().for_each(|event| _ = clocks.observe(event));
         let began_ms = self.held.as_ref().map_or(0, |held| held.start_ms);
-        let stored = |(name, key): (&str, &str)| {
-            let object = self.script.declarations.objects.iter().find(|it| it.name() == name);
-            match object.and_then(|it| self.log.record(it)).map(|it| record_field(it, key)) {
-                Some(FieldValue::Number(value)) => value,
-                _ => 0,
-            }
+        let run_ms = clocks.run_ms().unwrap_or(0).saturating_sub(began_ms);
+        let values = |(object, key): &Field| stored_column(self.log.record(object)?, key.as_str());
+        let is_processing = |object| {
+            matches!(self.log.record(object), Some(ObjectRecord::Provider(record))
+                if record.next_settlement_ms().is_some())
         };
-        let deadlines = Deadlines { clients, rules: &self.script.rules, stored: &stored };
-        !deadlines.after(clocks.run_ms().unwrap_or(0).saturating_sub(began_ms)).is_empty()
+        self.script.declarations.objects.iter().any(is_processing)
+            || self.script.code(&self.variant).is_some_and(|code| {
+                !(code.runtime.deadlines_ms)(clients, &self.script.rules, &values, run_ms)
+                    .is_empty()
+            })
     }
 }
 
-/// The index of the request that began the client's last attempt, if that was a poll and has ended.
+/// A logged step of a job.
+#[derive(Clone, Copy)]
+struct Move<'a> {
+    index: usize,
+    turn: JobTurn,
+    state: &'a JobState,
+    has_condition: bool,
+}
+
+impl Move<'_> {
+    fn repeats(&self) -> bool {
+        self.state.iteration == Some(Iteration::Repeats)
+    }
+}
+
+/// The index of the request that began the client's last attempt or iteration, if that was a poll and has
+/// ended.
 fn last_poll(log: &[TraceEvent], client: &NodeId) -> Option<usize> {
     let own = || log.iter().enumerate().rev().filter(|(_, event)| event.node == *client);
     let mut moves = own().filter_map(|(index, event)| match &event.kind {
-        TraceKind::JobMoved { turn, condition, .. } => Some((index, *turn, condition.is_some())),
+        TraceKind::JobMoved { turn, condition, state } => {
+            Some(Move { index, turn: *turn, state, has_condition: condition.is_some() })
+        }
         _ => None,
     });
-    let last = moves.next().filter(|(_, turn, _)| *turn == JobTurn::Retries)?;
-    let earlier = moves.take_while(|(_, turn, _)| *turn == JobTurn::Continues);
-    let attempt = Vec::from_iter([last].into_iter().chain(earlier));
-    let (first_move, ..) = attempt[attempt.len() - 1];
-    let is_request = |event: &TraceEvent| matches!(event.kind, TraceKind::RequestSent { .. });
-    let (start, _) = own().find(|(index, event)| *index < first_move && is_request(event))?;
-    let has_failed = own().any(|(index, event)| (start..last.0).contains(&index) && fails(event));
-    (!has_failed && attempt.iter().any(|(.., has_condition)| *has_condition)).then_some(start)
+    let last = moves.next().filter(|it| it.turn == JobTurn::Retries || it.repeats())?;
+    let began_iteration = |it: &Move<'_>| {
+        last.turn != JobTurn::Retries
+            && it.state.iteration.is_some()
+            && it.state.line == last.state.line
+    };
+    let earlier = moves.take_while(|it| it.turn == JobTurn::Continues && !began_iteration(it));
+    let poll = Vec::from_iter([last].into_iter().chain(earlier));
+    let first = poll[poll.len() - 1].index;
+    let is_step = |event: &TraceEvent| {
+        matches!(event.kind, TraceKind::RequestSent { .. } | TraceKind::JobMoved { .. })
+    };
+    let before = own().find(|(index, event)| *index < first && is_step(event));
+    let start = before.map_or(first, |(index, _)| index);
+    let has_failed = own().any(|(at, event)| (start..last.index).contains(&at) && fails(event));
+    (!has_failed && poll.iter().any(|it| it.has_condition || it.repeats())).then_some(start)
 }
 
 fn fails(event: &TraceEvent) -> bool {

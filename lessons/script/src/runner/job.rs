@@ -1,14 +1,18 @@
-//! Runs the lines of a client's job.
+//! Runs the steps of a client's job.
 
 use protocol::ids::Label;
+use protocol::trace::JobTurn;
 
 use super::Runner;
-use crate::JobCommand;
-use crate::client::Outcome;
+use crate::client::{Client, Outcome};
 use crate::driver::Driver;
+use crate::job::{Interpreter, Next};
+use crate::{JobCommand, Line, compiler};
 
 /// `continue` gives up on a job that starts over this often.
-const RETRIES_MAX: u32 = 3;
+const RETRIES_MAX: usize = 3;
+/// It also gives up after this many iterations of the function's loops.
+const ITERATIONS_MAX: usize = 20;
 
 impl<D: Driver + 'static> Runner<D> {
     /// Returns the outcome of the last request. A job that has ended does nothing.
@@ -18,66 +22,78 @@ impl<D: Driver + 'static> Runner<D> {
         command: JobCommand,
     ) -> Result<Option<Outcome>, String> {
         self.check_job(client)?;
-        let first = self.client_mut(client)?.job().clone();
-        let mut last = None;
-        loop {
-            let interpreter = self.script.interpreter(&self.variant, client.as_str());
-            let (Some(interpreter), Some(own)) = (interpreter, self.clients.get_mut(client)) else {
-                return Ok(last);
-            };
-            let state = own.job().clone();
-            let Some(line) = interpreter.line(&state) else { return Ok(last) };
-            if command == JobCommand::Crash {
-                own.crash(interpreter, self.driver.now_ms());
-                return Ok(None);
-            }
-            if matches!(command, JobCommand::Continue(Some(line)) if state.line >= line)
-                || state.n_retries > first.n_retries + RETRIES_MAX
-            {
-                return Ok(last);
-            }
-            let place = format!("line {} of job {}", state.line + 1, interpreter.job.name);
-            let is_lock = line.request().is_some_and(|it| it.acquires().is_some());
-            let outcome = match interpreter.command(&state, self.job_ms()) {
-                Some(request) => self.run_client_command(client, &request, false).await,
-                None => {
-                    let left_ms = state.wakes_at_ms.unwrap_or(0).saturating_sub(self.job_ms());
-                    self.wait(left_ms).await.map(|()| None)
+        let (mut last, mut n_retries, mut n_iterations) = (None, 0, 0);
+        while n_retries <= RETRIES_MAX && n_iterations <= ITERATIONS_MAX {
+            let (now_ms, run_ms) = (self.driver.now_ms(), self.run_ms());
+            let (interpreter, own) = self.job_of(client)?;
+            let runtime = interpreter.code.runtime;
+            let Some(place) = (runtime.place)(interpreter, own.job()) else { break };
+            match command {
+                JobCommand::Crash => own.crash(interpreter, now_ms),
+                JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
+                JobCommand::Continue(Some(line))
+                    if (runtime.has_reached)(interpreter, own.job(), line) => {}
+                _ => {
+                    let at = interpreter.code.at(place.span, "");
+                    let next = own.next_step(interpreter, run_ms)?;
+                    let outcome = self.take_step(client, next).await.map_err(|it| at + &it)?;
+                    if command == JobCommand::CrashAfterNext {
+                        return Box::pin(self.run_job(client, JobCommand::Crash)).await;
+                    }
+                    let times_ms = (self.driver.now_ms(), self.run_ms());
+                    let (interpreter, own) = self.job_of(client)?;
+                    let turn = own.end_step(interpreter, outcome.as_ref(), times_ms)?;
+                    // After a lost response, a resend is a new step. After two, the object may be down.
+                    let is_lock = matches!(place.call, "acquire" | "lock");
+                    let is_waiting = turn.is_none() && (is_lock || last == outcome);
+                    last = outcome;
+                    n_retries += turn.iter().filter(|it| it.kind == JobTurn::Retries).count();
+                    n_iterations += turn.iter().filter(|it| it.repeated.is_some()).count();
+                    if command != JobCommand::Next && !is_waiting {
+                        continue;
+                    }
                 }
-            };
-            let outcome = outcome.map_err(|problem| format!("{place}: {problem}"))?;
-            if command == JobCommand::CrashAfterNext {
-                return Box::pin(self.run_job(client, JobCommand::Crash)).await;
             }
-            let has_moved = self.end_line(client, outcome.as_ref());
-            // After a lost response, a resend is a new line. After two, the object may be down.
-            let is_waiting = !has_moved && (is_lock || last == outcome);
-            last = outcome;
-            if command == JobCommand::Next || is_waiting {
-                return Ok(last);
+            break;
+        }
+        Ok(last)
+    }
+
+    async fn take_step(&mut self, client: &Label, next: Next) -> Result<Option<Outcome>, String> {
+        match next {
+            Next::Request(request) => {
+                return self.run_client_command(client, &request, false).await;
             }
+            Next::Waking(at_ms) => self.wait(at_ms.saturating_sub(self.run_ms())).await?,
+            Next::Local | Next::Nothing => {}
+        }
+        Ok(None)
+    }
+
+    /// The setup, with the rules and the first values that the model's objects need.
+    pub(super) fn setup_lines(&self) -> Result<Vec<Line>, String> {
+        match self.script.code(&self.variant) {
+            None if self.script.has_jobs(&self.variant) => Err(compiler::MISSING.to_owned()),
+            Some(code) if let Some(problem) = code.problem_at_start() => Err(problem),
+            _ => self.script.setup_with_default_rules(&self.variant),
         }
     }
 
     pub(super) fn check_job(&mut self, client: &Label) -> Result<(), String> {
-        if self.script.job_of(&self.variant, client).is_none() {
-            return Err(format!("{client} has no job: declare one above the first step"));
-        }
-        match self.is_paused(client)? {
-            true => Err(format!("{client} is paused: resume it first")),
-            false => Ok(()),
+        match self.job_of(client)?.1.paused_since_ms() {
+            Some(_) => Err(format!("{client} is paused: resume it first")),
+            None => Ok(()),
         }
     }
 
-    fn end_line(&mut self, client: &Label, outcome: Option<&Outcome>) -> bool {
-        let times_ms = (self.driver.now_ms(), self.job_ms());
+    fn job_of(&mut self, client: &Label) -> Result<(Interpreter<'_>, &mut Client), String> {
         let interpreter = self.script.interpreter(&self.variant, client.as_str());
-        let own = interpreter.zip(self.clients.get_mut(client));
-        own.and_then(|(interpreter, own)| own.end_line(interpreter, outcome, times_ms)).is_some()
+        let problem = || format!("{client} has no job: give it a function in the model");
+        interpreter.zip(self.clients.get_mut(client)).ok_or_else(problem)
     }
 
-    /// The time by which a job sleeps and reads `now`.
-    fn job_ms(&self) -> u64 {
+    /// The time by which a job sleeps and reads its clock.
+    fn run_ms(&self) -> u64 {
         self.held.as_ref().map_or(0, |held| held.now_ms - held.start_ms)
     }
 }

@@ -6,9 +6,10 @@
 use std::cell::{RefCell, RefMut};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
+use std::sync::Arc;
 
 use protocol::ids::NodeId;
-use protocol::invariant::{Checkers, Invariant};
+use protocol::invariant::{Checkers, Invariant, Judge};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 #[derive(Default)]
@@ -20,9 +21,14 @@ pub(super) struct Log {
     working: BTreeSet<NodeId>,
     /// The checkers for each opt-in invariant and for the rest, and how many events they have seen.
     checkers: RefCell<BTreeMap<Option<Invariant>, (Checkers, usize)>>,
+    judge: Option<Arc<dyn Judge>>,
 }
 
 impl Log {
+    pub(super) fn new(judge: Option<Arc<dyn Judge>>) -> Self {
+        Self { judge, ..Self::default() }
+    }
+
     pub(super) fn extend(&mut self, events: impl IntoIterator<Item = TraceEvent>) {
         for event in events {
             if event.record.is_some() {
@@ -48,8 +54,8 @@ impl Log {
     pub(super) fn checkers(&self, wanted: Option<Invariant>) -> RefMut<'_, Checkers> {
         let opt_in = wanted.filter(|it| it.is_opt_in());
         RefMut::map(self.checkers.borrow_mut(), |all| {
-            let (checkers, n_seen) =
-                all.entry(opt_in).or_insert_with(|| (Checkers::with(opt_in.as_slice()), 0));
+            let new = || Checkers::with(opt_in.as_slice()).with_judge(self.judge.clone());
+            let (checkers, n_seen) = all.entry(opt_in).or_insert_with(|| (new(), 0));
             self.events[*n_seen..].iter().for_each(|event| checkers.observe(event));
             *n_seen = self.events.len();
             checkers

@@ -65,7 +65,8 @@ impl<D: Driver + 'static> Runner<D> {
                 self.script = before_client(&self.script)?;
                 self.script.declarations.clients.push(name.clone());
                 // An experiment may have used this client before a reload.
-                let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log)
+                let client = Client::restore(name.clone(), None, self.driver.now_ms(), &self.log)
+                    .ok_or_else(|| format!("{name} has run a job in this lab: reset it first"))?
                     .with_value_names(&self.script.declarations);
                 self.clients.insert(name.clone(), client);
                 self.advance_clients(self.time_ms());

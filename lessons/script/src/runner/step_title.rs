@@ -20,6 +20,7 @@ pub(super) fn step_title(command: &Command) -> String {
         Command::Client { client, action, .. } => format!("{client} {}", verb_phrase(action)),
         Command::Job(client, JobCommand::Next) => format!("{client} runs its next line"),
         Command::Job(client, JobCommand::Continue(_)) => format!("{client} continues its job"),
+        Command::Job(client, JobCommand::SlowPayment(_)) => format!("{client}'s payment is slow"),
         Command::Job(client, JobCommand::Crash) => format!("{client} crashes"),
         Command::Job(client, JobCommand::CrashAfterNext) => {
             format!("{client} runs its next line, and crashes")

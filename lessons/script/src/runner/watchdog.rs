@@ -1,12 +1,13 @@
 //! A timer in a client's process, which renews its lease unless `now - last < TTL / 3`.
 
-use protocol::ids::{Label, Name};
+use protocol::ids::{Label, Name, ObjectKind};
 use protocol::trace::TraceKind;
 
 use super::Runner;
 use crate::client::renewal_period_ms;
 use crate::driver::Driver;
-use crate::{ClientCommand, Command, Job, Script};
+use crate::job::Interpreter;
+use crate::{ClientCommand, Command, Script};
 
 /// Each renewal is a request, which a long wait on a short TTL would send by the thousand.
 pub(crate) const RENEWALS_MAX: u64 = 100;
@@ -16,22 +17,25 @@ pub(super) struct Watchdog {
     client: Label,
     lease: Name,
     is_monotonic: bool,
-    /// The TTL of the job's line that has started it, if one has.
-    job_ttl_ms: Option<u64>,
+    /// Whether it runs only while the client's job says so.
+    is_of_job: bool,
 }
 
 impl Watchdog {
+    /// One for each lease that each job could watch.
     pub(super) fn of_jobs(script: &Script, variant: &str) -> Vec<Self> {
-        let of_client = |client: &Label| {
-            let leases = script.job_of(variant, client).into_iter().flat_map(Job::watched_leases);
-            Vec::from_iter(leases.map(|(lease, ttl_ms)| Self {
-                client: client.clone(),
-                lease: lease.clone(),
-                is_monotonic: true,
-                job_ttl_ms: Some(ttl_ms),
-            }))
-        };
-        script.declarations.clients.iter().flat_map(of_client).collect()
+        let mut all = Vec::new();
+        for Interpreter { client, .. } in script.interpreters(variant) {
+            for lease in script.declarations.of_kind(ObjectKind::Lease).cloned() {
+                all.push(Self {
+                    client: client.clone(),
+                    lease,
+                    is_monotonic: true,
+                    is_of_job: true,
+                });
+            }
+        }
+        all
     }
 }
 
@@ -48,7 +52,7 @@ impl<D: Driver + 'static> Runner<D> {
         let Some((client, lease, is_monotonic)) = command.as_watchdog() else { return false };
         self.watchdogs.retain(|other| (&other.client, &other.lease) != (client, lease));
         let (client, lease) = (client.clone(), lease.clone());
-        self.watchdogs.push(Watchdog { client, lease, is_monotonic, job_ttl_ms: None });
+        self.watchdogs.push(Watchdog { client, lease, is_monotonic, is_of_job: false });
         true
     }
 
@@ -98,7 +102,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     async fn next_renewal(&mut self) -> Result<Option<Renewal>, String> {
-        if !self.watchdogs.is_empty() {
+        if self.watchdogs.iter().any(|it| !it.is_of_job) {
             self.read_log().await?;
         }
         let all = (0..self.watchdogs.len()).filter_map(|watchdog| self.renewal_of(watchdog));
@@ -107,10 +111,10 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// `None` unless the client is running, and believes that it holds the lease.
     fn renewal_of(&self, watchdog: usize) -> Option<Renewal> {
-        let Watchdog { client, lease, is_monotonic, job_ttl_ms } = &self.watchdogs[watchdog];
+        let Watchdog { client, lease, is_monotonic, is_of_job } = &self.watchdogs[watchdog];
         let client = self.clients.get(client).filter(|it| it.paused_since_ms().is_none())?;
-        if let Some(ttl_ms) = *job_ttl_ms {
-            let at_ms = client.job_renewal_ms((lease, ttl_ms))?;
+        if *is_of_job {
+            let (at_ms, ttl_ms) = client.job_renewal(lease)?;
             return Some(Renewal { watchdog, at_ms, ttl_ms });
         }
         let mut events = self.log.iter().rev().filter(|it| it.node.name() == lease.as_str());

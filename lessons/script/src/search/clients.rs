@@ -2,17 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use function::Span;
 use indexmap::IndexMap;
-use protocol::ids::Name;
+use protocol::provider::Settlement;
 use protocol::sim::Answer;
-use protocol::trace::{Code, TraceEvent};
+use protocol::trace::{Code, JobTurn, TraceEvent};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::objects::{Id, Objects, id};
 use super::system::START_MS;
 use crate::client::job::JobMemory;
 use crate::client::{Client, Outcome};
-use crate::job::{Interpreter, Response};
+use crate::job::{DURATION_MAX_MS, Interpreter, Next, Response};
 use crate::runner::request::RequestContext;
 use crate::{ClientCommand, Script};
 
@@ -23,7 +24,9 @@ pub(super) enum Input {
     Exchange(Id, Option<Id>),
     /// The same, for its watchdog.
     Renewal(Id, Option<Id>),
-    Waking,
+    /// It takes a step without a request.
+    Local,
+    SlowPayment(Settlement),
     Crash,
 }
 
@@ -35,14 +38,26 @@ pub(super) struct Transition {
     pub(super) has_retried: bool,
 }
 
-/// One run of a line. A line is named by its index in the client's job.
+/// One step of a client, with the code that follows it.
 #[derive(Clone, Copy)]
 pub(super) struct LineRun {
     pub(super) client: usize,
-    pub(super) line: usize,
+    /// Its position among the [stretches](Clients::stretches).
+    pub(super) stretch: usize,
     pub(super) result: LineResult,
-    /// The `stop` or `retry` line that the client has then taken.
-    pub(super) exit: Option<usize>,
+    /// The statement by which the client then gives up on its attempt or iteration, or else the loop
+    /// that starts it over.
+    pub(super) exit: Option<Span>,
+    /// The loop that it then goes on in, unless that starts it over.
+    pub(super) repeated: Option<Span>,
+}
+
+/// The code that one transition exercises.
+pub(super) struct Stretch {
+    pub(super) call: Span,
+    pub(super) result: LineResult,
+    /// The exits and assertions after the call.
+    pub(super) passed: Vec<Span>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -69,10 +84,9 @@ pub(super) struct Clients<'a> {
     /// The setup's events, which have each store's rules.
     setup: Vec<TraceEvent>,
     pub(super) interpreters: Vec<Interpreter<'a>>,
-    /// For each client, the position, the name and the TTL of each lease that has a watchdog.
-    pub(super) watched: Vec<Vec<(usize, &'a Name, u64)>>,
-    /// By the client's position, and its memory unless its job has ended.
-    states: IndexMap<(usize, Option<JobMemory>), Client, FxBuildHasher>,
+    pub(super) stretches: Vec<Stretch>,
+    /// By the client's position and its memory.
+    states: IndexMap<(usize, JobMemory), Client, FxBuildHasher>,
     requests: FxHashMap<(Id, u64), Option<Id>>,
     transitions: FxHashMap<(Id, Input, u64), Transition>,
 }
@@ -83,15 +97,8 @@ impl<'a> Clients<'a> {
         interpreters: Vec<Interpreter<'a>>,
         setup: Vec<TraceEvent>,
     ) -> Self {
-        let (states, requests, transitions) = Default::default();
-        let objects = &script.declarations.objects;
-        let watched = |interpreter: &Interpreter<'a>| {
-            Vec::from_iter(interpreter.job.watched_leases().filter_map(|(lease, ttl_ms)| {
-                Some((objects.iter().position(|it| it.name() == lease.as_str())?, lease, ttl_ms))
-            }))
-        };
-        let watched = interpreters.iter().map(watched).collect();
-        Self { script, setup, interpreters, watched, states, requests, transitions }
+        let (stretches, states, requests, transitions) = Default::default();
+        Self { script, setup, interpreters, stretches, states, requests, transitions }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -111,15 +118,13 @@ impl<'a> Clients<'a> {
     /// Stores a state of the client at `position`.
     pub(super) fn add(&mut self, position: usize, mut client: Client) -> Id {
         client.reported(u64::MAX);
-        let interpreter = self.interpreters[position];
-        let memory = interpreter.line(client.job()).map(|_| client.job_memory(interpreter.job));
-        let entry = self.states.entry((position, memory));
+        let entry = self.states.entry((position, client.job_memory()));
         let position = entry.index();
         entry.or_insert(client);
         id(position)
     }
 
-    /// The next line's request. `None` in a sleep.
+    /// The next step's request, if it has one.
     pub(super) fn request(
         &mut self,
         state: Id,
@@ -131,10 +136,10 @@ impl<'a> Clients<'a> {
         }
         let (position, client) = self.with_position(state);
         let interpreter = self.interpreters[position];
-        let command = interpreter.command(client.job(), now_ms);
-        let request = command.map(|command| self.build(state, &command, objects)).transpose();
-        let number = interpreter.line(client.job()).map_or(0, |line| line.number);
-        let request = request.map_err(|problem| format!("line {number}: {problem}"))?;
+        let request = match client.next_step(interpreter, now_ms)? {
+            Next::Request(command) => Some(self.build(state, &command, objects)?),
+            _ => None,
+        };
         self.requests.insert((state, now_ms), request);
         Ok(request)
     }
@@ -160,9 +165,9 @@ impl<'a> Clients<'a> {
         input: Input,
         now_ms: u64,
         objects: &Objects<'_>,
-    ) -> Transition {
+    ) -> Result<Transition, String> {
         if let Some(known) = self.transitions.get(&(state, input, now_ms)) {
-            return *known;
+            return Ok(*known);
         }
         let (position, client) = self.with_position(state);
         let (interpreter, mut client) = (self.interpreters[position], client.clone());
@@ -178,24 +183,50 @@ impl<'a> Clients<'a> {
                     reply.map(|reply| Answer::Reply { reply, lamport: 0 }),
                 ))
             }
-            Input::Waking | Input::Crash => None,
+            Input::Local | Input::SlowPayment(_) | Input::Crash => None,
         };
-        let (n_retries, mut run) = (client.job().n_retries, None);
+        let (n_retries, mut line) = (client.job().n_retries, None);
         match input {
-            Input::Exchange(..) | Input::Waking => {
-                let line = client.job().line;
-                let turn = client.end_line(interpreter, outcome.as_ref(), (0, now_ms));
-                let exit = turn.and_then(|(_, taken)| interpreter.job.line_with(taken?));
-                run =
-                    Some(LineRun { client: position, line, result: outcome.as_ref().into(), exit });
+            Input::Exchange(..) | Input::Local => {
+                line = Some(self.step(position, &mut client, outcome.as_ref(), now_ms)?);
             }
+            Input::SlowPayment(settlement) => client.slow_payment(settlement),
             Input::Crash => client.crash(interpreter, 0),
             Input::Renewal(..) => {}
         }
         let has_retried = client.job().n_retries > n_retries;
         client.forget_retries(interpreter);
-        let result = Transition { next: self.add(position, client), line: run, has_retried };
+        let result = Transition { next: self.add(position, client), line, has_retried };
         self.transitions.insert((state, input, now_ms), result);
-        result
+        Ok(result)
+    }
+
+    fn step(
+        &mut self,
+        position: usize,
+        client: &mut Client,
+        outcome: Option<&Outcome>,
+        now_ms: u64,
+    ) -> Result<LineRun, String> {
+        let interpreter = self.interpreters[position];
+        let span =
+            |client: &Client| interpreter.place(client.job()).map(|it| it.span).unwrap_or_default();
+        let (call, result) = (span(client), outcome.into());
+        let turn = client.end_step(interpreter, outcome, (0, now_ms))?;
+        if client.job().wakes_at_ms > Some(now_ms + DURATION_MAX_MS) {
+            let problem = "the search can skip at most 100 years: use a shorter sleep";
+            return Err(interpreter.code.at(span(client), problem));
+        }
+        let (exit, repeated, passed) = match turn {
+            Some(turn) if turn.kind == JobTurn::Retries => {
+                (turn.exit.or(turn.repeated), None, turn.passed)
+            }
+            Some(turn) => {
+                (turn.exit, turn.repeated.filter(|_| client.job().is_working()), turn.passed)
+            }
+            None => Default::default(),
+        };
+        self.stretches.push(Stretch { call, result, passed });
+        Ok(LineRun { client: position, stretch: self.stretches.len() - 1, result, exit, repeated })
     }
 }

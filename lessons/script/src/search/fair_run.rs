@@ -5,6 +5,8 @@
 //! Otherwise it waits for something that only an unfinished attempt leaves behind, such as a flag that
 //! a crashed client has set, and it is stuck.
 
+use function::{Process, Span};
+
 use super::clients::{LineResult, LineRun};
 use super::coverage::Coverage;
 use super::moves::each;
@@ -38,9 +40,17 @@ impl Ending {
     }
 }
 
-/// For each client, a bit for each `retry` line that it takes when it has nothing to do.
-#[derive(Default)]
-pub(super) struct IdleExits([u32; CLIENTS_MAX]);
+/// For each client, the exits that it takes when it has nothing to do. `None` allows any.
+pub(super) struct IdleExits(Option<Vec<(usize, Span)>>);
+
+/// What a run without faults shows about the jobs.
+pub(super) struct Survey {
+    pub(super) idle_exits: IdleExits,
+    /// How often the jobs have started over after doing some work.
+    pub(super) n_iterations: u32,
+    /// The most iterations of loops within one attempt.
+    pub(super) loops_max: u32,
+}
 
 pub(super) struct FairRun {
     pub(super) ending: Ending,
@@ -48,15 +58,19 @@ pub(super) struct FairRun {
 }
 
 /// What a fair run knows about one client's attempts.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 struct Attempt {
-    /// The `stop` or `retry` line that this attempt has taken.
-    exit: Option<usize>,
-    /// Whether this attempt has had a failure, or has seen values that have changed since.
+    /// The statement by which this attempt or iteration has been given up.
+    exit: Option<Span>,
+    /// Whether this attempt has seen values that have changed since.
     is_disturbed: bool,
+    has_failed: bool,
     has_changed_value: bool,
-    /// The `retry` line of the last attempt, if the next would be the same poll.
-    polls_at: Option<usize>,
+    /// The states in which it has begun an iteration of a loop, since any value last changed.
+    iterations: Vec<Process>,
+    n_loops: u32,
+    /// The exit of the last attempt or iteration, if the next would be the same poll.
+    polls_at: Option<Span>,
     n_failures: u32,
 }
 
@@ -68,8 +82,9 @@ struct Turns<'s, 'a> {
     attempts: [Attempt; CLIENTS_MAX],
     /// Whether this round has done something that the next one could build on.
     has_progress: bool,
-    /// The attempts that have changed a value, and then taken a `retry` line.
+    /// The attempts that have changed a value, and then started over on purpose.
     n_iterations: u32,
+    loops_max: u32,
     /// How many of the moves a stuck run shows, unless it shows all.
     n_shown: Option<usize>,
 }
@@ -89,33 +104,34 @@ pub(super) fn finish(
     Ok(FairRun { ending, moves: turns.moves })
 }
 
-/// Runs the jobs once without faults. Returns the idle exits, and how often the jobs have looped.
-pub(super) fn survey(system: &mut System<'_>) -> Result<(IdleExits, u32), String> {
+/// Runs the jobs once without faults.
+pub(super) fn survey(system: &mut System<'_>) -> Result<Survey, String> {
     let (first, mut coverage) = (system.first, Coverage::default());
     let mut turns = Turns::new(system, &mut coverage, first);
-    let ending = turns.run(&IdleExits([u32::MAX; CLIENTS_MAX]), TURNS_MAX)?;
-    let (last, n_iterations) = (turns.state, turns.n_iterations);
-    let mut idle_exits = IdleExits::default();
-    let restarted = State { clients: first.clients, ..last };
-    for (client, exits) in idle_exits.0.iter_mut().enumerate().take(system.n_clients()) {
+    let ending = turns.run(&IdleExits(None), TURNS_MAX)?;
+    let (last, counts) = (turns.state, (turns.n_iterations, turns.loops_max));
+    let (mut exits, restarted) = (Vec::new(), State { clients: first.clients, ..last });
+    for client in 0..system.n_clients() {
         for state in [first, restarted] {
             // No real run need get to `restarted`, so a line that can't run there is no error.
-            let exit = poll_exit(system, state, client).unwrap_or_default();
-            *exits |= exit.map_or(0, |line| 1 << line);
+            exits.extend(
+                poll_exit(system, state, client).unwrap_or_default().map(|it| (client, it)),
+            );
         }
     }
-    let is_endless = matches!(ending, Ending::Endless(_));
-    Ok((idle_exits, if is_endless { 0 } else { n_iterations }))
+    let (n_iterations, loops_max) =
+        if matches!(ending, Ending::Endless(_)) { (0, 0) } else { counts };
+    Ok(Survey { idle_exits: IdleExits(Some(exits)), n_iterations, loops_max })
 }
 
-/// The `retry` line, if any, that ends the client's next attempt when it runs alone.
+/// The exit, if any, by which the client starts over or repeats an iteration when it runs alone.
 fn poll_exit(
     system: &mut System<'_>,
     mut state: State,
     client: usize,
-) -> Result<Option<usize>, String> {
-    let mut exit = None;
-    loop {
+) -> Result<Option<Span>, String> {
+    let (mut exit, mut iterations) = (None, Vec::new());
+    while iterations.len() < TURNS_MAX {
         let step = match system.run(&state, client, None)? {
             None if !system.has_ended(&state, client) => system.apply(&state, Move::Wait)?,
             step => step,
@@ -125,7 +141,16 @@ fn poll_exit(
         if step.retrying.is_some() {
             return Ok(exit);
         }
+        if let Some(repeated) = step.line.and_then(|line| line.repeated) {
+            let process = system.job(&state, client).1.process().cloned();
+            if iterations.contains(&process) {
+                return Ok(exit.or(Some(repeated)));
+            }
+            iterations.push(process);
+            exit = None;
+        }
     }
+    Ok(None)
 }
 
 impl<'s, 'a> Turns<'s, 'a> {
@@ -134,8 +159,18 @@ impl<'s, 'a> Turns<'s, 'a> {
             is_disturbed: client < system.n_clients() && system.is_working(&state, client),
             ..Attempt::default()
         });
-        let (moves, has_progress, n_iterations, n_shown) = Default::default();
-        Self { system, coverage, state, moves, attempts, has_progress, n_iterations, n_shown }
+        let (moves, has_progress, n_iterations, loops_max, n_shown) = Default::default();
+        Self {
+            system,
+            coverage,
+            state,
+            moves,
+            attempts,
+            has_progress,
+            n_iterations,
+            loops_max,
+            n_shown,
+        }
     }
 
     fn run(&mut self, idle_exits: &IdleExits, turns_max: usize) -> Result<Ending, String> {
@@ -154,7 +189,7 @@ impl<'s, 'a> Turns<'s, 'a> {
             if self.open_clients().next().is_none()
                 || !self.has_progress && !self.pass_time()? && self.moves.len() == n_moves
             {
-                return Ok(self.end(idle_exits));
+                return self.end(idle_exits);
             }
         }
         let busy = self.open_clients().min_by_key(|it| self.attempts[*it].polls_at.is_some());
@@ -179,21 +214,29 @@ impl<'s, 'a> Turns<'s, 'a> {
         Ok(step)
     }
 
-    /// Runs a client until its attempt ends or it has to wait. Returns the run's ending, if that is it.
+    /// Runs a client until its attempt or iteration ends, or it has to wait. Returns the run's ending, if that is it.
     fn take_turn(&mut self, client: usize, run: Move) -> Result<Option<Ending>, String> {
         while self.attempts[client].polls_at.is_none() {
             let before = self.state;
             let Some(Step { line: Some(line), retrying, .. }) = self.play(run)? else { break };
             self.note(line);
-            if !self.system.objects.have_same_values(&before.objects, &self.state.objects) {
+            let has_ended = self.system.has_ended(&self.state, client);
+            let has_changed =
+                !self.system.objects.have_same_values(&before.objects, &self.state.objects);
+            if has_changed {
                 self.disturb();
                 (self.has_progress, self.attempts[client].has_changed_value) = (true, true);
-                if let Some(rule) = self.coverage.judge(self.system, &self.state, false) {
-                    return Ok(Some(Ending::Broken(rule)));
-                }
             }
-            if retrying.is_some() || self.system.has_ended(&self.state, client) {
+            if (has_changed || has_ended)
+                && let Some(rule) = self.coverage.judge(self.system, &self.state, false)?
+            {
+                return Ok(Some(Ending::Broken(rule)));
+            }
+            if retrying.is_some() || has_ended {
                 return Ok(self.end_attempt(client));
+            }
+            if let Some(repeated) = line.repeated {
+                return Ok(self.end_iteration(client, repeated));
             }
         }
         Ok(None)
@@ -203,7 +246,7 @@ impl<'s, 'a> Turns<'s, 'a> {
         self.coverage.finished.extend([line]);
         let attempt = &mut self.attempts[line.client];
         attempt.exit = attempt.exit.or(line.exit);
-        attempt.is_disturbed |= line.result == LineResult::Failed;
+        attempt.has_failed |= line.result == LineResult::Failed;
     }
 
     /// Every client has to look again, because a value has changed or a deadline has passed.
@@ -211,19 +254,16 @@ impl<'s, 'a> Turns<'s, 'a> {
         for client in 0..self.system.n_clients() {
             self.attempts[client].is_disturbed |= self.system.is_working(&self.state, client);
             self.attempts[client].polls_at = None;
+            self.attempts[client].iterations.clear();
         }
     }
 
     fn end_attempt(&mut self, client: usize) -> Option<Ending> {
-        let Attempt { exit, is_disturbed, has_changed_value, n_failures, .. } =
+        let Attempt { exit, is_disturbed, has_failed, has_changed_value, n_failures, .. } =
             std::mem::take(&mut self.attempts[client]);
         let has_ended = self.system.has_ended(&self.state, client);
-        if exit.is_none() && !has_ended {
-            self.attempts[client].n_failures = n_failures + 1;
-            if n_failures + 1 == FAILURES_SHOWN {
-                self.n_shown = Some(self.moves.len());
-            }
-            return (n_failures + 1 == FAILURES_MAX).then_some(Ending::Stuck(client));
+        if !has_ended && (exit.is_none() || has_failed && !has_changed_value) {
+            return self.fail(client, n_failures + 1);
         }
         if is_disturbed || has_changed_value || has_ended {
             (self.has_progress, self.n_shown) = (true, None);
@@ -235,32 +275,86 @@ impl<'s, 'a> Turns<'s, 'a> {
         None
     }
 
-    /// Waits for the next expiry that a busy client may need, or else for the next deadline.
+    /// An iteration is a poll if it leaves the client as an earlier one did.
+    fn end_iteration(&mut self, client: usize, repeated: Span) -> Option<Ending> {
+        let process = self.system.job(&self.state, client).1.process()?;
+        let attempt = &mut self.attempts[client];
+        let exit = attempt.exit.take().unwrap_or(repeated);
+        attempt.n_loops += 1;
+        self.loops_max = self.loops_max.max(attempt.n_loops);
+        if !attempt.iterations.contains(process) {
+            attempt.iterations.push(process.clone());
+            self.has_progress = true;
+        } else if std::mem::take(&mut attempt.has_failed) {
+            let n_failures = attempt.n_failures + 1;
+            return self.fail(client, n_failures);
+        } else {
+            attempt.polls_at = Some(exit);
+        }
+        None
+    }
+
+    fn fail(&mut self, client: usize, n_failures: u32) -> Option<Ending> {
+        self.attempts[client].n_failures = n_failures;
+        if n_failures == FAILURES_SHOWN {
+            self.n_shown = Some(self.moves.len());
+        }
+        (n_failures == FAILURES_MAX).then_some(Ending::Stuck(client))
+    }
+
+    /// Waits for the next expiry that a busy client may need or for a payment, or else for the next
+    /// deadline.
     fn pass_time(&mut self) -> Result<bool, String> {
+        let settlement_ms = self.system.settlement_ms(&self.state);
         let deadline_ms = self.system.deadlines_ms(&self.state).first().copied();
-        let has_waited = self.busy_client().is_some() && self.play(Move::Wait)?.is_some()
-            || self.play(Move::Delay(0))?.is_some();
-        if deadline_ms.is_some_and(|at_ms| at_ms <= self.state.now_ms) {
+        let has_waited = (self.busy_client().is_some() || settlement_ms.is_some())
+            && self.wait(Move::Wait)?
+            || self.wait(Move::Delay(0))?;
+        if deadline_ms.into_iter().chain(settlement_ms).any(|at_ms| at_ms <= self.state.now_ms) {
             self.disturb();
         }
         Ok(has_waited)
     }
 
-    /// The ending of a run in which nothing more can happen.
-    fn end(&mut self, idle_exits: &IdleExits) -> Ending {
-        if let Some(client) = self.busy_client() {
-            return Ending::Stuck(client);
+    /// Time can't pass while a client polls in the middle of its function. Pausing that client only
+    /// leaves out its polls, unless it has a watchdog. Then it has to go on polling.
+    fn wait(&mut self, wait: Move) -> Result<bool, String> {
+        if self.play(wait)?.is_some() {
+            return Ok(true);
         }
-        if let Some(rule) = self.coverage.judge(self.system, &self.state, true) {
-            return Ending::Broken(rule);
+        let is_spared = |client: usize| self.attempts[client].polls_at.is_none();
+        let spared = (0..self.system.n_clients()).filter(|it| is_spared(*it));
+        let pause = Move::Pause(spared.fold(0, |bits, client| bits | 1 << client));
+        let renews = self.system.watchdogs(&self.state).iter().any(|it| !is_spared(it.client));
+        let Some(paused) = self.system.apply(&self.state, pause)? else { return Ok(false) };
+        if self.system.apply(&paused.state, wait)?.is_none() {
+            return Ok(false);
+        }
+        if renews {
+            self.disturb();
+        } else {
+            self.play(pause)?;
+            self.play(wait)?;
+        }
+        Ok(true)
+    }
+
+    /// The ending of a run in which nothing more can happen.
+    fn end(&mut self, idle_exits: &IdleExits) -> Result<Ending, String> {
+        if let Some(client) = self.busy_client() {
+            return Ok(Ending::Stuck(client));
+        }
+        if let Some(rule) = self.coverage.judge(self.system, &self.state, true)? {
+            return Ok(Ending::Broken(rule));
         }
         for client in Vec::from_iter(self.open_clients()) {
-            let exit = self.attempts[client].polls_at;
-            if exit.is_none_or(|line| idle_exits.0[client] & 1 << line == 0) {
-                return Ending::Stuck(client);
+            let is_idle =
+                |exit| idle_exits.0.as_ref().is_none_or(|all| all.contains(&(client, exit)));
+            if !self.attempts[client].polls_at.is_some_and(is_idle) {
+                return Ok(Ending::Stuck(client));
             }
             self.coverage.ends_idle[client] = true;
         }
-        Ending::Done
+        Ok(Ending::Done)
     }
 }

@@ -1,5 +1,7 @@
 //! The things that can happen in a run, and the order in which the search tries them.
 
+use protocol::provider::Settlement;
+
 use super::system::{State, System};
 use crate::JobFault;
 
@@ -7,13 +9,13 @@ use crate::JobFault;
 /// object's among those declared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Move {
-    /// The client resumes if it is paused, and runs a line.
+    /// The client resumes if it is paused, and takes a step.
     Run(u8, Option<Mishap>),
     /// The held request at this position arrives.
     Deliver(u8),
     /// Every client in the middle of its job pauses, except those whose bits are set.
     Pause(u8),
-    /// Time passes until the next lock expires, or the next sleep ends.
+    /// Time passes until the next lock expires, sleep ends, or payment settles.
     Wait,
     /// Time passes until a provider forgets a key.
     ExpireKey,
@@ -27,6 +29,8 @@ pub enum Move {
         /// Losing those in between would only end the lease later in the same wait.
         is_last: bool,
     },
+    /// The client's next request, a confirmation, will leave its payment processing.
+    SlowPayment(u8, Settlement),
     /// The client crashes.
     Crash(u8),
     /// The client runs its last line, and crashes before its job counts as done.
@@ -92,7 +96,7 @@ impl System<'_> {
         let (n_clients, n_objects) = (self.n_clients(), self.objects.nodes.len());
         let runs = |mishap| each(n_clients, move |client| Move::Run(client, Some(mishap)));
         let watchdogs = self.watchdogs(state);
-        for fault in self.script.searched_faults() {
+        for fault in self.fault_kinds {
             match fault {
                 // A client gains something from being spared only if it has a lease to renew.
                 JobFault::Pause => {
@@ -111,6 +115,13 @@ impl System<'_> {
                     moves.extend(each(n_clients, Move::CrashAtEnd));
                 }
                 JobFault::KeyExpiry => moves.push(Move::ExpireKey),
+                JobFault::SlowPayment => {
+                    for settlement in [Settlement::Fails, Settlement::Succeeds] {
+                        moves.extend(each(n_clients, |client| {
+                            Move::SlowPayment(client, settlement)
+                        }));
+                    }
+                }
                 JobFault::LostLock => moves.extend(each(n_objects, Move::LoseLock)),
                 JobFault::Duplicate => moves.extend(runs(Mishap::Duplicate)),
                 JobFault::Outage => moves.extend(each(n_objects, Move::Down)),

@@ -2,11 +2,12 @@
 
 use indexmap::{IndexMap, IndexSet};
 use protocol::control::{Control, Crash, HoldTime, can_hold};
+use protocol::fence::Column;
 use protocol::host::Envelope;
 use protocol::ids::{Name, NodeId};
 use protocol::object::{Reply, Request};
 use protocol::sim::{Answer, World};
-use protocol::trace::field::{FieldValue, record_field};
+use protocol::trace::field::stored_column;
 use protocol::trace::{Code, CrashPoint, ObjectRecord, Storage};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
@@ -46,12 +47,14 @@ pub(super) fn id(position: usize) -> Id {
 }
 
 impl Object {
-    /// A key that has no value counts as 0.
-    pub(super) fn value(&self, field: &str) -> i64 {
-        match self.record.as_ref().map(|record| record_field(record, field)) {
-            Some(FieldValue::Number(value)) => value,
-            _ => 0,
-        }
+    pub(super) fn value(&self, field: &str) -> Option<Column> {
+        stored_column(self.record.as_ref()?, field)
+    }
+
+    /// When its next payment succeeds or fails.
+    pub(super) fn settlement_ms(&self) -> Option<u64> {
+        let ObjectRecord::Provider(record) = self.record.as_ref()? else { return None };
+        record.next_settlement_ms()
     }
 
     /// When its lock, or the delay after its lock, ends.
@@ -137,7 +140,9 @@ impl<'a> Objects<'a> {
     pub(super) fn is_spent(&mut self, state: Id, request: Id) -> Result<bool, String> {
         let (after, Some(reply)) = self.handle(state, request)? else { return Ok(false) };
         let is_final = match (&self.request(request).1, self.reply(reply)) {
+            (Request::Select(_) | Request::RetrieveDraft(_), _) => true,
             (Request::Read(_) | Request::CountEffects(_), reply) => reply.code().is_success(),
+            (Request::Modify(_), reply) => reply.code() == Code::Fenced,
             (Request::Write(_) | Request::Claim(_) | Request::Apply(_), reply) => {
                 matches!(reply.code(), Code::Changed | Code::Fenced | Code::Duplicate)
             }

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::compiler::Compiled;
+
 /// What a page asks its Web Worker to search.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Request {
@@ -9,6 +11,8 @@ pub struct Request {
     pub script: String,
     /// The variant whose setup runs.
     pub variant: String,
+    /// Its models, because the Web Worker has no compiler.
+    pub models: Vec<Compiled>,
 }
 
 /// What a search has found so far.
@@ -41,8 +45,10 @@ pub enum Caveat {
     RuleNeverChanged(String),
     /// The line ran only past the bound on attempts, where the search injects no faults.
     LineBeyondBound(usize),
-    /// No run sent the line's request, or took its `stop` or `retry`.
+    /// No run sent the line's request, or checked its assertion.
     LineNeverRan(usize),
+    /// No run took the line's `return`, `throw`, `break` or `continue`.
+    ExitNeverTaken(usize),
     /// The line's request always failed, or was recognized as a duplicate.
     RequestNeverSucceeded(usize),
     /// Some run ended while this client polled with nothing to do.
@@ -57,7 +63,10 @@ impl Caveat {
             | Self::RuleNeverApplied(_)
             | Self::RuleNeverChanged(_)
             | Self::LineBeyondBound(_) => true,
-            Self::LineNeverRan(_) | Self::RequestNeverSucceeded(_) | Self::EndsIdle(_) => false,
+            Self::LineNeverRan(_)
+            | Self::ExitNeverTaken(_)
+            | Self::RequestNeverSucceeded(_)
+            | Self::EndsIdle(_) => false,
         }
     }
 }

@@ -2,26 +2,28 @@
 
 use std::rc::Rc;
 
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::fence::Column;
+use protocol::ids::ObjectKind;
 use protocol::invariant::Field;
 use protocol::sim::World;
-use protocol::trace::field::{FieldValue, record_field};
+use protocol::trace::field::stored_column;
 
 use super::clients::Clients;
 use super::network::Network;
 use super::objects::Objects;
 use super::system::{START_MS, State, System};
 use super::{CLIENTS_MAX, OBJECTS_MAX};
-use crate::job::deadlines::DURATION_MAX_MS;
+use crate::job::Code;
 use crate::runner::Runner;
 use crate::sim_driver::{SimDriver, block_on};
-use crate::{ClientCommand, Command, JobAction, JobLine, ObjectCommand, Script};
+use crate::{ClientCommand, Command, ObjectCommand, Script};
+
+const NO_MODEL: &str = "the script has no model: add one, with a function for each client";
 
 /// The system, whose first state is the one after the setup.
 pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>, String> {
-    let names = script.declarations.clients.iter();
-    let interpreters =
-        Vec::from_iter(names.filter_map(|it| script.interpreter(variant, it.as_str())));
+    let interpreters = script.interpreters(variant);
+    let code = script.code(variant).ok_or(NO_MODEL)?;
     check(script, variant, interpreters.len())?;
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
@@ -30,7 +32,7 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>
         line => format!("line {line}: {}", error.problem),
     })?;
     let world = driver.world();
-    check_rules(script, variant, &world)?;
+    check_rules(script, code, &world)?;
 
     let mut state = State::default();
     let mut objects = Objects::new(&script.declarations.objects);
@@ -44,14 +46,16 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>
             state.clients[position] = clients.add(position, client.clone());
         }
     }
-    let (network, reads_clock) = (Network::new(), script.reads_clock(variant));
     Ok(System {
         script,
+        code,
+        rules: script.stated_rules(variant).collect(),
+        fault_kinds: script.searched_faults(variant),
         clients,
         objects,
-        network,
+        network: Network::new(),
         first: state,
-        reads_clock,
+        deadlines: code.model.program.reads_clock().then(Default::default),
         drops_spent_requests: true,
     })
 }
@@ -67,13 +71,9 @@ fn check(script: &Script, variant: &str, n_clients: usize) -> Result<(), String>
         Command::Object(_, action) => matches!(action, ObjectCommand::Rules(_)),
         _ => matches!(command, Command::Note(_)),
     };
-    let is_too_long =
-        |line: &&JobLine| matches!(line.action, JobAction::Sleep(ms) if ms > DURATION_MAX_MS);
-    Err(if n_clients == 0 {
-        "the script has no job: add one, starting with a line such as `job bill`".to_owned()
-    } else if script.rules.is_empty() {
-        "the script has no rule, so no run could fail: add one, such as `rule \"One charge\" \
-         stripe.charges <= 1`"
+    Err(if script.stated_rules(variant).next().is_none() {
+        "the model has no rule, so no run could fail: add one, such as `rule(\"One charge\", () => \
+         stripe.charges <= 1)`"
             .to_owned()
     } else if n_clients > CLIENTS_MAX {
         format!("{n_clients} clients have a job, and the search takes at most {CLIENTS_MAX}")
@@ -85,21 +85,19 @@ fn check(script: &Script, variant: &str, n_clients: usize) -> Result<(), String>
              values: move this line into a step",
             line.number
         )
-    } else if let Some(line) = script.jobs_of(variant).flat_map(|it| &it.lines).find(is_too_long) {
-        format!("line {}: the search can skip at most 100 years: use a shorter sleep", line.number)
     } else {
         return Ok(());
     })
 }
 
 /// A rule about a misspelled key would hold in every run.
-fn check_rules(script: &Script, variant: &str, world: &World) -> Result<(), String> {
+fn check_rules(script: &Script, code: &Code, world: &World) -> Result<(), String> {
     let is_known = |(object, key): &Field| {
         let is_provider = object.object_kind() == Some(ObjectKind::Provider);
-        let mut commands = script.job_requests(variant).map(|it| &it.command);
-        let stored = world.record(object).map(|record| record_field(&record, key.as_str()));
-        !is_provider && matches!(stored, Some(FieldValue::Number(_)))
-            || commands.any(|command| sets(command, object, key.as_str()))
+        let stored = world.record(object).and_then(|record| stored_column(&record, key.as_str()));
+        let position = code.nodes.iter().position(|node| node == object);
+        !is_provider && matches!(stored, Some(Column::Number(_)))
+            || position.is_some_and(|it| code.field(it, key.as_str()).is_some())
     };
     for rule in &script.rules {
         if let Some((object, key)) = rule.fields().into_iter().find(|field| !is_known(field)) {
@@ -111,19 +109,4 @@ fn check_rules(script: &Script, variant: &str, world: &World) -> Result<(), Stri
         }
     }
     Ok(())
-}
-
-fn sets(command: &ClientCommand, object: &NodeId, field: &str) -> bool {
-    match command {
-        ClientCommand::Write { resource: own, key, .. }
-        | ClientCommand::Apply { object: own, key, .. } => {
-            (own.as_str(), key.as_str()) == (object.name(), field)
-        }
-        ClientCommand::Provider { provider, action, .. } => {
-            let is_counted =
-                field == action.as_str() || (field, action.as_str()) == ("charges", "charge");
-            provider.as_str() == object.name() && (is_counted || field == "charged")
-        }
-        _ => false,
-    }
 }

@@ -1,9 +1,11 @@
 //! Writes a run as a script's steps. A step is one client's turn, with the fault that ends it.
 
+use protocol::provider::Settlement;
+
 use super::system::{self, State, System};
 use super::{Mishap, Move};
 use crate::client::renewal_period_ms;
-use crate::{Command, JobLine, duration_text};
+use crate::{Command, JobCommand, duration_text};
 
 /// Begins the ID of each step.
 pub(super) const STEP_PREFIX: &str = "found-";
@@ -88,7 +90,7 @@ fn late_requests(system: &System<'_>, moves: &[Move], run: &[system::Step]) -> V
             {
                 let (client, is_duplicate) = (client.into(), mishap == Mishap::Duplicate);
                 let (interpreter, job) = system.job(&run[sent].state, client);
-                let verb = interpreter.line(job)?.verb();
+                let verb = interpreter.place(job)?.call;
                 Some(LateRequest { client, verb, is_duplicate, sent, arrived })
             }
             _ => None,
@@ -123,9 +125,16 @@ impl Story<'_, '_> {
                 let text = self.begin_line(client, before);
                 mishap.into_iter().for_each(|it| self.disturb(client, (position, it), before));
                 self.push(format!("{} next # {text}", self.system.name(client)));
-                let line = |state| self.system.job(state, client).1.line;
+                let process = |state| self.system.job(state, client).1.process();
                 self.resending.retain(|other| *other != client);
-                self.resending.extend((line(before) == line(after)).then_some(client));
+                self.resending.extend((process(before) == process(after)).then_some(client));
+            }
+            Move::SlowPayment(client, settlement) => {
+                self.begin_line(client.into(), before);
+                let ending = if settlement == Settlement::Fails { "fail" } else { "succeed" };
+                self.end_turn(&format!("its payment takes a while to {ending}"));
+                let name = self.system.clients.interpreters[usize::from(client)].client.clone();
+                self.push(Command::Job(name, JobCommand::SlowPayment(settlement)).to_string());
             }
             Move::Deliver(_) => self.deliver(position),
             Move::Crash(client) => {
@@ -167,33 +176,34 @@ impl Story<'_, '_> {
         }
     }
 
-    /// Opens the client's turn if need be, and returns the text of its next line.
+    /// Opens the client's turn if need be, and returns the code of its next call.
     fn begin_line(&mut self, client: usize, before: &State) -> String {
         let (name, (interpreter, job)) =
             (self.system.name(client), self.system.job(before, client));
         let is_retry = self.retrying.extract_if(.., |other| *other == client).count() > 0;
         // After a lost message, the `finally` lines or a resend still belong to the same turn.
         let is_own = self.steps.last().is_some_and(|last| last.client == Some(client));
-        if is_retry || !is_own || before.is_paused[client] {
-            let action = match job.line {
-                _ if before.is_paused[client] => "resumes".to_owned(),
+        let is_resuming = before.is_paused[client] && job.settlement.is_none();
+        if is_retry || !is_own || is_resuming {
+            let action = match job.is_working() {
+                _ if is_resuming => "resumes".to_owned(),
                 _ if is_retry => "tries again".to_owned(),
                 _ if self.resending.contains(&client) => "sends its request again".to_owned(),
-                0 => format!("starts job {}", interpreter.job.name),
-                _ => "continues".to_owned(),
+                false => format!("starts job {}", interpreter.name()),
+                true => "continues".to_owned(),
             };
             self.begin(Some(client), format!("{name} {action}"));
         }
-        if before.is_paused[client] {
+        if is_resuming {
             self.push(format!("resume {name}"));
         }
-        interpreter.line(job).map(|line| line.text.clone()).unwrap_or_default()
+        interpreter.place(job).map(|it| it.span.text(&interpreter.code.source)).unwrap_or_default()
     }
 
     /// Sets the fault for the request of the move at `position`.
     fn disturb(&mut self, client: usize, (position, mishap): (usize, Mishap), before: &State) {
         let (interpreter, job) = self.system.job(before, client);
-        let verb = interpreter.line(job).map_or("", JobLine::verb);
+        let verb = interpreter.place(job).map_or("", |it| it.call);
         let late = self.late.iter().find(|it| it.sent == position);
         let (clause, command) = match (mishap, late) {
             (Mishap::LostResponse, _) => ("gets no response to", "drop reply to"),

@@ -1,14 +1,18 @@
 //! The states of a script's clients, objects and network together, and what each move does to them.
 
+use protocol::fence::Column;
 use protocol::ids::ObjectKind;
-use protocol::trace::JobState;
+use protocol::invariant::{Field, StatedRule};
+use protocol::object::Request;
+use protocol::provider::Settlement;
 
 use super::clients::{Clients, Input, LineRun, Transition};
 use super::network::Network;
 use super::objects::{Id, Objects};
+use super::time::KnownDeadlines;
 use super::{CLIENTS_MAX, Mishap, Move, OBJECTS_MAX};
-use crate::job::Interpreter;
-use crate::{JobAction, Script};
+use crate::job::{Code, Interpreter, JobRun};
+use crate::{JobFault, Script};
 
 /// The Unix time at which every run begins.
 pub(super) const START_MS: u64 = 1_000_000;
@@ -53,11 +57,15 @@ impl From<State> for Step {
 
 pub(super) struct System<'a> {
     pub(super) script: &'a Script,
+    pub(super) code: &'a Code,
+    pub(super) rules: Vec<&'a StatedRule>,
+    pub(super) fault_kinds: &'a [JobFault],
     pub(super) clients: Clients<'a>,
     pub(super) objects: Objects<'a>,
     pub(super) network: Network,
     pub(super) first: State,
-    pub(super) reads_clock: bool,
+    /// `None` if no function reads the clock.
+    pub(super) deadlines: Option<KnownDeadlines>,
     /// Whether the network forgets a request that can no longer have an effect. Only a test of that
     /// reduction turns it off.
     pub(super) drops_spent_requests: bool,
@@ -77,13 +85,12 @@ impl<'a> System<'a> {
         self.clients.interpreters[client].client.as_str()
     }
 
-    pub(super) fn job(&self, state: &State, client: usize) -> (Interpreter<'a>, &JobState) {
+    pub(super) fn job(&self, state: &State, client: usize) -> (Interpreter<'a>, &JobRun) {
         (self.clients.interpreters[client], self.clients.get(state.clients[client]).job())
     }
 
     pub(super) fn has_ended(&self, state: &State, client: usize) -> bool {
-        let (interpreter, job) = self.job(state, client);
-        interpreter.line(job).is_none()
+        self.job(state, client).1.has_ended()
     }
 
     /// Whether every job has ended.
@@ -92,24 +99,24 @@ impl<'a> System<'a> {
     }
 
     pub(super) fn is_working(&self, state: &State, client: usize) -> bool {
-        let (interpreter, job) = self.job(state, client);
-        interpreter.is_working(job)
+        self.job(state, client).1.is_working()
     }
 
-    pub(super) fn takes_retry(&self, run: LineRun) -> bool {
-        let lines = &self.clients.interpreters[run.client].job.lines;
-        run.exit.is_some_and(|exit| lines[exit].action == JobAction::Retry)
-    }
-
-    /// A key of the object with this name. A key that has no value counts as 0.
-    pub(super) fn value(&self, state: &State, (object, key): (&str, &str)) -> i64 {
-        let node = self.objects.nodes.iter().position(|node| node.name() == object);
-        node.map_or(0, |node| self.objects.get(state.objects[node]).value(key))
+    pub(super) fn value(&self, state: &State, (object, key): &Field) -> Option<Column> {
+        let node = self.objects.nodes.iter().position(|node| node == object)?;
+        self.objects.get(state.objects[node]).value(key.as_str())
     }
 
     /// `None` if the move is not possible, or changes nothing.
     pub(super) fn apply(&mut self, state: &State, next: Move) -> Result<Option<Step>, String> {
+        // A slow payment belongs to its confirmation, so nothing comes between them.
+        let is_paying = |client: &usize| self.job(state, *client).1.settlement.is_some();
+        let payer = (0..self.n_clients()).find(is_paying);
         let after = match next {
+            Move::Run(client, mishap) if payer == Some(client.into()) => {
+                return self.run(state, client.into(), mishap);
+            }
+            _ if payer.is_some() => None,
             Move::Wait | Move::ExpireKey | Move::Delay(_) => self.wait(state, next)?,
             Move::LoseRenewal { watchdog, is_last } => {
                 self.lose_renewal(state, watchdog.into(), is_last)?
@@ -118,6 +125,9 @@ impl<'a> System<'a> {
             Move::Run(client, mishap) => return self.run(state, client.into(), mishap),
             Move::Crash(client) => return self.crash(state, client.into()),
             Move::CrashAtEnd(client) => return self.crash_at_end(state, client.into()),
+            Move::SlowPayment(client, settlement) => {
+                self.slow_payment(state, client.into(), settlement)?
+            }
             Move::Deliver(position) => self.deliver(state, position.into())?,
             Move::Pause(spared) => Some(self.pause(state, spared)),
             Move::LoseLock(node) => Some(self.lose_lock(state, node.into())?),
@@ -145,18 +155,20 @@ impl<'a> System<'a> {
         let request = self.next_request(state, client)?;
         let input = match request {
             None if mishap.is_some() => return Ok(None),
+            None if wakes_at_ms.is_none() => Input::Local,
             None => {
                 // The end of a sleep is a wait, in which overdue watchdogs renew their leases.
                 after = self.pass_time(&after, state.now_ms)?;
-                Input::Waking
+                Input::Local
             }
             Some(request) => Input::Exchange(request, self.send(&mut after, request, mishap)?),
         };
         let Transition { next, line, has_retried } =
-            self.clients.take(after.clients[client], input, state.now_ms, &self.objects);
+            self.clients.take(after.clients[client], input, state.now_ms, &self.objects)?;
         after.clients[client] = next;
         let retrying = has_retried.then_some(client);
-        Ok((has_retried || after != resumed).then_some(Step {
+        let has_looped = line.is_some_and(|it| it.repeated.is_some());
+        Ok((has_retried || has_looped || after != resumed).then_some(Step {
             state: after,
             line,
             request,
@@ -164,7 +176,7 @@ impl<'a> System<'a> {
         }))
     }
 
-    /// `None` in a sleep, and once the job has ended.
+    /// `None` unless the client's next step is a request.
     fn next_request(&mut self, state: &State, client: usize) -> Result<Option<Id>, String> {
         self.clients.request(state.clients[client], state.now_ms, &mut self.objects)
     }
@@ -222,7 +234,7 @@ impl<'a> System<'a> {
         if self.has_ended(state, client) || state.is_paused[client] {
             return Ok(None);
         }
-        let step = self.with_crash(Step::from(*state), state, client);
+        let step = self.with_crash(Step::from(*state), state, client)?;
         // On its first line, a client has nothing to lose but its job or a random key.
         let matters = self.is_working(state, client)
             || self.next_request(state, client)? != self.next_request(&step.state, client)?;
@@ -233,16 +245,33 @@ impl<'a> System<'a> {
     fn crash_at_end(&mut self, state: &State, client: usize) -> Result<Option<Step>, String> {
         let last = (self.run(state, client, None)?)
             .filter(|it| self.has_ended(&it.state, client) && it.state.objects != state.objects);
-        Ok(last.map(|step| self.with_crash(step, state, client)))
+        last.map(|step| self.with_crash(step, state, client)).transpose()
     }
 
     /// `step`, but with the client crashed at its place in `state`.
-    fn with_crash(&mut self, mut step: Step, state: &State, client: usize) -> Step {
+    fn with_crash(&mut self, mut step: Step, state: &State, client: usize) -> Result<Step, String> {
         let crashed =
-            self.clients.take(state.clients[client], Input::Crash, state.now_ms, &self.objects);
+            self.clients.take(state.clients[client], Input::Crash, state.now_ms, &self.objects)?;
         (step.state.clients[client], step.retrying) =
             (crashed.next, crashed.has_retried.then_some(client));
-        step
+        Ok(step)
+    }
+
+    /// `None` unless the client is about to confirm a draft.
+    fn slow_payment(
+        &mut self,
+        state: &State,
+        client: usize,
+        settlement: Settlement,
+    ) -> Result<Option<State>, String> {
+        let request = self.next_request(state, client)?.map(|it| &self.objects.request(it).1);
+        if !matches!(request, Some(Request::ConfirmDraft(_))) {
+            return Ok(None);
+        }
+        let (mut after, input) = (*state, Input::SlowPayment(settlement));
+        after.clients[client] =
+            self.clients.take(state.clients[client], input, state.now_ms, &self.objects)?.next;
+        Ok(Some(after))
     }
 
     fn lose_lock(&mut self, state: &State, node: usize) -> Result<State, String> {

@@ -30,7 +30,7 @@ fn run(text: &str, steps: &str) -> Result<Rc<SimDriver>, RunError> {
 /// The titles of the rules that the one judge finds broken, after a run of these steps.
 fn broken_rules(text: &str, steps: &str) -> Vec<String> {
     let driver = run(text, steps).unwrap_or_else(|error| panic!("{error}\n{text}\n{steps}"));
-    let mut checkers = Checkers::new();
+    let mut checkers = Checkers::new().with_judge(parse(text).unwrap().judge(""));
     driver.world().log().iter().for_each(|event| checkers.observe(event));
     let broken = checkers.violations().iter().filter(|it| it.invariant == Invariant::StatedRules);
     let positions = broken.filter_map(|it| Some(it.breach.as_ref()?.position));
@@ -56,9 +56,7 @@ fn verdict_within(text: &str, states_max: usize) -> Progress {
 fn final_values(search: &Search<'_>) -> BTreeSet<Vec<i64>> {
     let (system, fields) = (&search.system, search.system.script.rules[0].fields());
     let values = |state: &State| {
-        Vec::from_iter(
-            fields.iter().map(|(node, key)| system.value(state, (node.name(), key.as_str()))),
-        )
+        Vec::from_iter(fields.iter().map(|it| system.value(state, it).map_or(0, |it| it.number())))
     };
     search
         .states
@@ -83,16 +81,16 @@ const WORK: &str = "read db paid; stop if paid=1; sleep 1min; charge stripe amou
 fn a_failing_run_reads_as_a_story() {
     let job = "acquire lock ttl=30s; read db paid; stop if paid=1; charge stripe amount=49; write db paid=1";
     let expected = r#"step found-1 "A starts job bill, and pauses for 30 s"
-  A next # acquire lock ttl=30s
-  A next # read db paid
-  A next # charge stripe amount=49
+  A next # lock.acquire(30 * SECONDS)
+  A next # db.read("paid", { token })
+  A next # stripe.charge(49)
   pause A
   wait 30s
 
 step found-2 "B starts job bill"
-  B next # acquire lock ttl=30s
-  B next # read db paid
-  B next # charge stripe amount=49
+  B next # lock.acquire(30 * SECONDS)
+  B next # db.read("paid", { token })
+  B next # stripe.charge(49)
 "#;
     assert_eq!(verdict(&with_job("pause", job)).steps, expected);
 }
@@ -127,8 +125,9 @@ fn a_client_that_can_never_finish_is_stuck_but_one_that_polls_is_not() {
     assert_eq!(verdict(&with_job("pause", job)).status, Status::Holds);
     let found = verdict(&with_job("crash", job));
     assert_eq!((found.status, found.n_faults), (Status::Stuck, 1));
-    let unclaimed = "write db x=1; claim db; charge stripe id=k";
-    let found = search(&with_job("pause", unclaimed), STATES_MAX);
+    let found = verdict(&with_job("pause", "write db x=1; claim db; charge stripe id=k"));
+    assert_eq!((found.status, found.n_faults), (Status::Stuck, 0));
+    let found = search(&with_job("pause", "claim db; charge stripe id=k"), STATES_MAX);
     assert!(found.is_err_and(|problem| problem.starts_with("line 8: A was never granted")));
 }
 
@@ -145,7 +144,7 @@ fn a_verdict_names_what_no_run_exercised() {
         confirm stripe draft=7 or continue; write db refunded=1 if paid=1";
     let found = verdict(&with_job("crash", job));
     let expected = [
-        Caveat::LineNeverRan(9),
+        Caveat::ExitNeverTaken(9),
         Caveat::RequestNeverSucceeded(11),
         Caveat::RequestNeverSucceeded(12),
         Caveat::LineNeverRan(13),
@@ -186,7 +185,7 @@ fn a_search_that_stops_early_never_holds() {
 fn a_script_that_cannot_be_searched_says_why() {
     let job = "job bill\ncharge stripe\n";
     for (text, cause) in [
-        (ONCE.to_owned(), "no job"),
+        (ONCE.to_owned(), "no model"),
         (format!("clients A\nprovider stripe\n{job}"), "no rule"),
         (format!("{ONCE}clients C D\n{job}"), "at most 3"),
         (format!("{ONCE}shard a b c d\n{job}"), "at most 6"),

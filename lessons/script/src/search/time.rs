@@ -4,16 +4,24 @@
 //! deadline. It passes only while no client is about to send a request in the middle of its job. Such
 //! a client has to pause first, which is a fault.
 
-use protocol::ids::Name;
+use std::cell::RefCell;
 
-use super::Move;
+use protocol::ids::{Name, NodeId};
+use rustc_hash::FxHashMap;
+
 use super::clients::Input;
 use super::moves::each;
+use super::objects::Id;
 use super::system::{START_MS, State, System};
+use super::{CLIENTS_MAX, Move, OBJECTS_MAX};
 use crate::ClientCommand;
 use crate::client::renewal_period_ms;
-use crate::job::deadlines::Deadlines;
+use crate::job::deadlines_ms;
 use crate::runner::watchdog::RENEWALS_MAX;
+
+/// The deadlines ahead of each combination of clients, stores and time that has been looked at.
+pub(super) type KnownDeadlines =
+    RefCell<FxHashMap<([Id; CLIENTS_MAX], [Id; OBJECTS_MAX], u64), Vec<u64>>>;
 
 /// A running client's timer for one lease. Times are in ms of held time since the run began.
 #[derive(Clone, Copy)]
@@ -29,10 +37,16 @@ impl<'a> System<'a> {
     pub(super) fn watchdogs(&self, state: &State) -> Vec<Watchdog<'a>> {
         let mut all = Vec::new();
         for client in (0..self.n_clients()).filter(|client| !state.is_paused[*client]) {
-            for &(node, lease, ttl_ms) in &self.clients.watched[client] {
-                let at_ms = self.clients.get(state.clients[client]).job_renewal_ms((lease, ttl_ms));
-                let due_ms = at_ms.map(|at_ms| state.now_ms.max(at_ms - START_MS));
-                all.extend(due_ms.map(|due_ms| Watchdog { client, node, lease, ttl_ms, due_ms }));
+            let own = self.clients.get(state.clients[client]);
+            for (watched, _) in &own.job().watched {
+                let mut nodes = self.objects.nodes.iter().enumerate();
+                if let Some((node, NodeId::Object(_, lease))) =
+                    nodes.find(|(_, node)| node.name() == watched.as_str())
+                    && let Some((at_ms, ttl_ms)) = own.job_renewal(lease)
+                {
+                    let due_ms = state.now_ms.max(at_ms - START_MS);
+                    all.push(Watchdog { client, node, lease, ttl_ms, due_ms });
+                }
             }
         }
         all
@@ -40,14 +54,21 @@ impl<'a> System<'a> {
 
     /// The deadlines that are still ahead, in order.
     pub(super) fn deadlines_ms(&self, state: &State) -> Vec<u64> {
-        if !self.reads_clock {
-            return Vec::new();
-        }
-        let open = (0..self.n_clients()).filter(|client| !self.has_ended(state, *client));
-        let clients = Vec::from_iter(open.map(|client| self.job(state, client)));
-        let stored = |key: (&str, &str)| self.value(state, key);
-        Deadlines { clients: &clients, rules: &self.script.rules, stored: &stored }
-            .after(state.now_ms)
+        let Some(known) = &self.deadlines else { return Vec::new() };
+        let derive = || {
+            let open = (0..self.n_clients()).filter(|client| !self.has_ended(state, *client));
+            let clients = Vec::from_iter(open.map(|client| self.job(state, client)));
+            deadlines_ms(&clients, &self.script.rules, &|it| self.value(state, it), state.now_ms)
+        };
+        let key = (state.clients, state.objects, state.now_ms);
+        known.borrow_mut().entry(key).or_insert_with(derive).clone()
+    }
+
+    /// When the next payment succeeds or fails.
+    pub(super) fn settlement_ms(&self, state: &State) -> Option<u64> {
+        let objects = state.objects[..self.objects.nodes.len()].iter();
+        let all = objects.filter_map(|object| self.objects.get(*object).settlement_ms());
+        all.map(|at_ms| at_ms.saturating_sub(START_MS)).min()
     }
 
     /// A delay that outlasts a key is that other fault.
@@ -104,7 +125,7 @@ impl<'a> System<'a> {
         Ok(true)
     }
 
-    /// When the next sleep ends, or the next lock expires that no watchdog renews in time.
+    /// When the next sleep ends, payment settles, or lock expires that no watchdog renews in time.
     fn next_event_ms(&self, state: &State) -> Option<u64> {
         let watchdogs = self.watchdogs(state);
         let expiry_ms = |node: usize| {
@@ -118,7 +139,11 @@ impl<'a> System<'a> {
         };
         let locks = (0..self.objects.nodes.len()).filter_map(expiry_ms);
         let sleeps = (0..self.n_clients()).filter_map(|it| self.job(state, it).1.wakes_at_ms);
-        locks.chain(sleeps).filter(|at_ms| *at_ms > state.now_ms).min()
+        locks
+            .chain(sleeps)
+            .chain(self.settlement_ms(state))
+            .filter(|at_ms| *at_ms > state.now_ms)
+            .min()
     }
 
     fn key_expiry_ms(&self, state: &State) -> Option<u64> {
@@ -162,7 +187,7 @@ impl<'a> System<'a> {
             has_lost |= is_lost;
             let reply = if is_lost { None } else { self.send(&mut state, request, None)? };
             let input = Input::Renewal(request, reply);
-            state.clients[client] = self.clients.take(own, input, due_ms, &self.objects).next;
+            state.clients[client] = self.clients.take(own, input, due_ms, &self.objects)?.next;
         }
         self.set_clocks(&mut state, until_ms)?;
         Ok((state, has_lost))

@@ -146,7 +146,7 @@ fn a_client_is_rebuilt_from_the_log() {
     );
     let world = driver.world();
     let name = "A".try_into().unwrap();
-    let client = Client::restore(name, world.now_ms(), world.log());
+    let client = Client::restore(name, None, world.now_ms(), world.log()).unwrap();
     let lease = "orders".try_into().unwrap();
     assert_eq!(client.token(&lease).unwrap().get(), 1);
     // The client counts the TTL from when it sent the request, at the start of the simulation.

@@ -64,6 +64,11 @@ impl fmt::Display for Column {
 }
 
 impl Column {
+    /// Its value in a script's sum, in which anything but a number counts as 0.
+    pub fn number(&self) -> i64 {
+        if let Self::Number(number) = self { *number } else { 0 }
+    }
+
     /// Returns an error message if the value exceeds a limit.
     pub fn problem(&self) -> Option<String> {
         match self {

@@ -3,19 +3,23 @@
 //! The log carries them ([`TraceKind::RuleStated`]), so that every reader of a run judges it alike.
 //! They are in force from the first step, because the setup stores the opening values one by one.
 
-use std::collections::BTreeMap;
+use core::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString};
 
-use crate::ids::{Label, NodeId, ObjectKind};
-use crate::trace::field::{FieldValue, record_field};
+use crate::fence::Column;
+use crate::ids::{Label, NodeId};
+use crate::trace::field::stored_column;
 use crate::trace::{TraceEvent, TraceKind};
 
 /// The most rules that one run can state.
 pub const RULES_MAX: usize = 16;
 const TITLE_LENGTH_MAX: usize = 80;
 const TERMS_MAX: usize = 16;
+const FIELDS_MAX: usize = 32;
+const EXPRESSION_BYTES_MAX: usize = 1_000;
 
 /// A comparison of two sums of stored values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +40,26 @@ pub struct StatedRule {
     /// The rule holds whenever this is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub condition: Option<Box<Condition>>,
+    /// For a model's rule, which has no sums: what its code does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<Box<RuleCode>>,
+}
+
+/// A rule that a model states in TypeScript.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RuleCode {
+    /// The expression, as the model has it. An assertion has none, because its client logs each result.
+    pub expression: Option<String>,
+    /// The values that the expression can read.
+    pub fields: Vec<Field>,
+}
+
+/// Evaluates a model's expressions. The log has only their text, so a reader without the model leaves
+/// those rules untested.
+pub trait Judge: fmt::Debug + Send + Sync {
+    /// Whether the rule with this title is true of these values, or doesn't apply to them.
+    fn holds(&self, title: &str, values: &dyn Fn(&Field) -> Option<Column>) -> bool;
 }
 
 /// The comparison after a rule's `if`.
@@ -111,6 +135,25 @@ impl Comparison {
 }
 
 impl StatedRule {
+    /// A model's rule or assertion.
+    pub fn of_code(title: &str, code: RuleCode, is_at_end: bool) -> Self {
+        Self {
+            title: title.to_owned(),
+            left: Vec::new(),
+            comparison: Comparison::Equal,
+            right: Vec::new(),
+            is_at_end,
+            is_money: false,
+            condition: None,
+            code: Some(Box::new(code)),
+        }
+    }
+
+    /// Whether a client checks it, on the values that it has seen.
+    pub fn is_assertion(&self) -> bool {
+        self.code.as_ref().is_some_and(|code| code.expression.is_none())
+    }
+
     /// Every term, including the condition's, with whether its comparison is in dollars.
     fn terms(&self) -> Vec<(&RuleTerm, bool)> {
         let mut sums = vec![(&self.left, self.is_money), (&self.right, self.is_money)];
@@ -126,7 +169,7 @@ impl StatedRule {
 
     /// The values that the rule and its condition name, each once.
     pub fn fields(&self) -> Vec<&Field> {
-        let mut fields = Vec::new();
+        let mut fields = Vec::from_iter(self.code.iter().flat_map(|code| &code.fields));
         for field in self.terms().into_iter().filter_map(|(term, _)| term.field.as_ref()) {
             if !fields.contains(&field) {
                 fields.push(field);
@@ -150,6 +193,14 @@ impl StatedRule {
         };
         if self.title.trim().is_empty() || length > TITLE_LENGTH_MAX {
             Some(format!("the rule's title has {length} characters: use 1 to {TITLE_LENGTH_MAX}"))
+        } else if let Some(code) = &self.code {
+            let (n_fields, n_bytes) =
+                (code.fields.len(), code.expression.as_ref().map_or(0, String::len));
+            (n_fields > FIELDS_MAX || n_bytes > EXPRESSION_BYTES_MAX).then(|| {
+                format!(
+                    "the rule is too large: use at most {EXPRESSION_BYTES_MAX} bytes and {FIELDS_MAX} values"
+                )
+            })
         } else if n_terms > TERMS_MAX {
             Some(format!("the rule has {n_terms} terms: use at most {TERMS_MAX}"))
         } else {
@@ -198,7 +249,7 @@ pub struct Breach {
     /// The rule's position among those stated.
     pub position: usize,
     /// The value of each of its [`fields`](StatedRule::fields).
-    pub values: Vec<Option<i64>>,
+    pub values: Vec<Option<Column>>,
     /// The indexes of the latest events that changed those values, oldest first.
     pub changes: Vec<usize>,
     /// The index of the event.
@@ -220,7 +271,9 @@ enum Phase {
 #[derive(Clone, Debug, Default)]
 pub(super) struct StatedRules {
     pub(super) all: Vec<RuleHistory>,
-    values: BTreeMap<Field, i64>,
+    pub(super) judge: Option<Arc<dyn Judge>>,
+    /// The fields that have a value. The rules name only a few.
+    values: Vec<(Field, Column)>,
     phase: Phase,
 }
 
@@ -251,7 +304,10 @@ impl StatedRules {
             if has_changed {
                 history.changes.push(index);
             }
-            if has_changed || fields.iter().any(|field| is_protected(field, event)) {
+            let assertion = assertion_in(event, &history.rule.title);
+            let can_judge = history.rule.code.is_none() || self.judge.is_some();
+            let is_tested = has_changed || fields.iter().any(|field| is_protected(field, event));
+            if can_judge && is_tested || assertion.is_some() {
                 history.tested_at.get_or_insert(index);
             }
             let is_due = if history.rule.is_at_end {
@@ -263,8 +319,18 @@ impl StatedRules {
             } else {
                 has_changed || before == Phase::Setup
             };
-            if is_due && !history.rule.holds(|field| self.values.get(field).copied().unwrap_or(0)) {
-                let values = fields.iter().map(|field| self.values.get(field).copied()).collect();
+            let value =
+                |field: &Field| Some(self.values.iter().find(|it| it.0 == *field)?.1.clone());
+            let holds = match (&history.rule.code, &self.judge) {
+                _ if history.rule.is_assertion() => assertion != Some(false),
+                _ if !is_due => true,
+                (None, _) => history.rule.holds(|field| value(field).map_or(0, |it| it.number())),
+                (Some(_), judge) => {
+                    judge.as_ref().is_none_or(|it| it.holds(&history.rule.title, &value))
+                }
+            };
+            if !holds {
+                let values = fields.into_iter().map(value).collect();
                 let first = history.changes.len().saturating_sub(CHANGES_MAX);
                 let changes = history.changes[first..].to_vec();
                 breaches.push(Breach { position, values, changes, index });
@@ -278,33 +344,31 @@ impl StatedRules {
         let mut changed = Vec::new();
         for field in self.all.iter().flat_map(|history| history.rule.fields()) {
             let Some(stored) = stored_by(event, field) else { continue };
-            let old = match stored {
-                Some(value) => self.values.insert(field.clone(), value),
-                None => self.values.remove(field),
-            };
+            let position = self.values.iter().position(|(own, _)| own == field);
+            let old = position.map(|position| self.values.swap_remove(position).1);
             changed.extend((old != stored).then(|| field.clone()));
+            self.values.extend(stored.map(|value| (field.clone(), value)));
         }
         changed
     }
 }
 
 /// The value of a field after `event`, if the event shows it. The inner `None` is no value.
-fn stored_by(event: &TraceEvent, (object, key): &Field) -> Option<Option<i64>> {
+fn stored_by(event: &TraceEvent, (object, key): &Field) -> Option<Option<Column>> {
     match &event.kind {
         _ if event.node != *object => None,
         // The record comes with the step's last event, which is the acknowledgment.
         TraceKind::HoldCommitted { balance, .. } if key.as_str() == "balance" => {
-            Some(Some(*balance))
+            Some(Some(Column::Number(*balance)))
         }
-        _ => match record_field(event.record.as_ref()?, key.as_str()) {
-            // A provider's fields start at 0, so its first record need not change them.
-            FieldValue::Number(0) if object.object_kind() == Some(ObjectKind::Provider) => {
-                Some(None)
-            }
-            FieldValue::Number(value) => Some(Some(value)),
-            FieldValue::Word(_) | FieldValue::Nothing => Some(None),
-        },
+        _ => Some(stored_column(event.record.as_ref()?, key.as_str())),
     }
+}
+
+/// Whether the assertion with this title has held each time, if `event` has checked it.
+fn assertion_in(event: &TraceEvent, title: &str) -> Option<bool> {
+    let TraceKind::JobMoved { state, .. } = &event.kind else { return None };
+    state.assertions.iter().filter(|(own, _)| own == title).map(|(_, holds)| *holds).min()
 }
 
 /// Whether `event` rejects an update of the field.
@@ -344,10 +408,28 @@ mod tests {
         {"seq":2,"at_ms":1,"node":"lab","lamport":0,"local_seq":2,"kind":"run_ended"}
     ]"#;
 
+    /// These events as 0.4.0 stores them.
+    const STORED_WITH_CODE: &str = r#"[
+        {"seq":1,"at_ms":1,"node":"lab","lamport":0,"local_seq":1,"kind":"rule_stated","rule":{
+            "title":"In stock","left":[],"comparison":"equal","right":[],"is_at_end":false,
+            "is_money":false,"code":{"expression":null,"fields":[]}}},
+        {"seq":2,"at_ms":1,"node":"lab","lamport":0,"local_seq":2,"kind":"rule_stated","rule":{
+            "title":"Paid","left":[],"comparison":"equal","right":[],"is_at_end":true,
+            "is_money":false,"code":{"expression":"invoice.paid","fields":[["resource/invoice","paid"]]}}},
+        {"seq":3,"at_ms":1,"node":"lab","lamport":0,"local_seq":3,"kind":"run_ended"},
+        {"seq":4,"at_ms":1,"node":"client/A","lamport":1,"local_seq":1,"kind":"job_moved",
+            "turn":"continues","condition":null,"state":{
+                "line":9,"n_retries":0,"wakes_at_ms":null,"assertions":[["In stock",false]]}}
+    ]"#;
+
     #[test]
     fn a_stored_rule_judges_its_log() {
-        let broken = vec![(Invariant::StatedRules, 2)];
-        for (text, expected) in [(STORED, broken), (STORED_WITH_CONDITION, Vec::new())] {
+        let broken_at = |seq| vec![(Invariant::StatedRules, seq)];
+        for (text, expected) in [
+            (STORED, broken_at(2)),
+            (STORED_WITH_CONDITION, Vec::new()),
+            (STORED_WITH_CODE, broken_at(4)),
+        ] {
             let log: Vec<TraceEvent> = serde_json::from_str(text).unwrap();
             let found = check(&log).into_iter().map(|it| (it.invariant, it.seq));
             assert_eq!(Vec::from_iter(found), expected);

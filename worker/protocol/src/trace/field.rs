@@ -3,7 +3,7 @@
 use core::fmt;
 
 use super::ObjectRecord;
-use crate::fence::Column;
+use crate::fence::{Column, FenceRecord};
 
 /// The value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +40,23 @@ impl From<&Column> for FieldValue {
 /// A count as a field's value.
 pub fn count(number: u64) -> FieldValue {
     i64::try_from(number).map_or(FieldValue::Nothing, FieldValue::Number)
+}
+
+/// The value that a rule reads as this field. A row also has `exists`. `None` stands for no value, which
+/// includes a null, a row that doesn't exist, and an effect that has never happened.
+pub fn stored_column(record: &ObjectRecord, field: &str) -> Option<Column> {
+    if let ObjectRecord::Resource(FenceRecord { row: Some(row), .. }) = record {
+        match row.iter().find(|(name, _)| name.as_str() == field) {
+            Some((_, column)) => return Some(column.clone()).filter(|it| *it != Column::Null),
+            None if field == "exists" => return Some(Column::Boolean(true)),
+            None => {}
+        }
+    }
+    match record_field(record, field) {
+        FieldValue::Number(0) if matches!(record, ObjectRecord::Provider(_)) => None,
+        FieldValue::Number(number) => Some(Column::Number(number)),
+        FieldValue::Word(_) | FieldValue::Nothing => None,
+    }
 }
 
 /// Looks up a field of a durable record by its name in scripts.

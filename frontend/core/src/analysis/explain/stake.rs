@@ -69,6 +69,9 @@ impl Standing {
     /// What it means, with code in backticks.
     pub fn explanation(&self) -> String {
         let Some(rule) = &self.rule else { return self.invariant.explanation().to_owned() };
+        if rule.is_assertion() {
+            return "This `assert` must hold whenever a client reaches it.".to_owned();
+        }
         let when = if rule.is_at_end { "At the end of the run" } else { "After every event" };
         format!("{when}, `{}` must be true.", rule_formula(rule))
     }
@@ -159,7 +162,7 @@ pub fn purpose(script: &Script, variant: &str) -> Vec<Invariant> {
     let all_hold = Command::Expect(Expectation::AllHold);
     let asks_all = lines.any(|line| line.only.includes(variant) && line.command == all_hold);
     let mut named = script.named_invariants(variant);
-    named.extend((!script.rules.is_empty()).then_some(Invariant::StatedRules));
+    named.extend(script.stated_rules(variant).next().map(|_| Invariant::StatedRules));
     named.extend(DEFAULTS.into_iter().filter(|_| asks_all));
     named
 }

@@ -37,7 +37,7 @@ pub async fn advice(
     let mut advice = Advice::default();
     let mut sentences = Vec::new();
     let tone = outcome(log).tone;
-    if !baseline.script.jobs.is_empty() {
+    if !baseline.script.models.is_empty() {
         // A job's fix is another job, which only the search can judge.
         sentences.extend(explanation(log).filter(|_| tone != Tone::Protection));
     } else if tone == Tone::Protection {

@@ -2,12 +2,11 @@
 
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::provider::Provider;
-use protocol::trace::{JobState, TraceEvent, TraceKind};
-use script::job::Interpreter;
-use script::{JobLine, JobRequest, duration_text};
+use protocol::trace::{TraceEvent, TraceKind};
+use script::duration_text;
 
 use super::{Experiment, Lab};
-use crate::engine::job::{is_paused, places};
+use crate::engine::job::{Place, is_paused, places};
 use crate::playback::trip::Fate;
 use crate::wording::span;
 
@@ -20,17 +19,20 @@ fn entry(lab: &Lab<'_>, title: String, description: String, commands: Vec<String
     experiment
 }
 
-/// The clients that can run, each with the index of its next line.
-fn running<'a>(lab: &Lab<'a>) -> Vec<(Interpreter<'a>, JobState)> {
+/// The clients that can run.
+fn running<'a>(lab: &Lab<'a>) -> Vec<Place<'a>> {
     let all = places(lab.script, lab.variant, lab.log, lab.log.len()).into_iter();
-    all.filter(|(it, state)| it.line(state).is_some() && !is_paused(&lab.state, it.client))
-        .collect()
+    all.filter(|it| it.next.is_some() && !is_paused(&lab.state, it.interpreter.client)).collect()
 }
 
-/// A wait that outlasts every lock of the jobs.
+/// A wait that outlasts every lock that has been granted, or that the functions ask for.
 fn long_wait_ms(lab: &Lab<'_>) -> u64 {
-    let locks = lab.script.job_requests(lab.variant).filter_map(JobRequest::acquires);
-    locks.map(|(_, ttl_ms)| ttl_ms).max().unwrap_or(0) + MARGIN_MS
+    let ttls_ms = lab.log.slice(0..lab.log.len()).filter_map(|event| match event.kind {
+        TraceKind::LeaseGranted { ttl_ms, .. } | TraceKind::Locked { ttl_ms, .. } => Some(ttl_ms),
+        _ => None,
+    });
+    let stated_ms = lab.script.code(lab.variant).map(|code| code.longest_ttl_ms());
+    ttls_ms.chain(stated_ms).max().unwrap_or(0) + MARGIN_MS
 }
 
 /// Each fault strikes a client's next line, because a response can lead it past any later one. The
@@ -39,24 +41,33 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let (mut all, mut clients) = (Vec::new(), running(lab));
     let is_move = |event: &&TraceEvent| matches!(event.kind, TraceKind::JobMoved { .. });
     let last = lab.log.slice(0..lab.log.len()).rfind(is_move).map(|event| event.node.name());
-    clients.sort_by_key(|(it, _)| Some(it.client.as_str()) != last);
-    for (interpreter, state) in clients {
+    clients.sort_by_key(|it| Some(it.interpreter.client.as_str()) != last);
+    for Place { interpreter, next, is_working } in clients {
         let client = interpreter.client;
-        if let Some(request) = interpreter.line(&state).and_then(JobLine::request) {
+        if let Some((_, call)) = next.filter(|(_, call)| !["sleep", "clock"].contains(&&**call)) {
             all.push(entry(
                 lab,
-                format!("Lose the response to {client}'s {} request", request.verb),
+                format!("Lose the response to {client}'s {call} request"),
                 format!("{client} sends its next request, which arrives, but times out."),
                 vec![format!("drop reply to {client}"), format!("{client} next")],
             ));
             all.push(entry(
                 lab,
-                format!("Hold {client}'s {} request until it times out", request.verb),
+                format!("Hold {client}'s {call} request until it times out"),
                 format!("{client} gives up on its next request, which can still arrive later."),
                 vec![format!("hold request from {client}"), format!("{client} next")],
             ));
+            all.extend((call == "confirm").then(|| {
+                entry(
+                    lab,
+                    format!("Decline {client}'s payment"),
+                    "The confirmation leaves the payment processing, and it fails later."
+                        .to_owned(),
+                    vec![format!("decline payment from {client}"), format!("{client} next")],
+                )
+            }));
         }
-        if interpreter.is_working(&state) {
+        if is_working {
             all.push(entry(
                 lab,
                 format!("Crash {client} in its job"),
@@ -89,7 +100,7 @@ fn deliveries(lab: &Lab<'_>) -> Vec<Experiment> {
 }
 
 pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
-    let rest = |(interpreter, _): (Interpreter<'_>, JobState)| {
+    let rest = |Place { interpreter, .. }| {
         let client = interpreter.client;
         let description = format!("{client} runs until it is done, or has to wait for a lock.");
         entry(
@@ -122,9 +133,11 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
     if lab.script.declarations.clients.iter().any(holds) {
         wait("Wait until the locks expire", long_wait_ms(lab));
     }
-    let mut providers =
-        lab.placed(ObjectKind::Provider).filter_map(|it| it.record_of::<Provider>());
-    if providers.any(|record| record.next_expiry_ms().is_some()) {
+    let providers = || lab.placed(ObjectKind::Provider).filter_map(|it| it.record_of::<Provider>());
+    if providers().any(|record| record.next_settlement_ms().is_some()) {
+        wait("Wait until the payment settles", protocol::provider::PROCESSING_MS);
+    }
+    if providers().any(|record| record.next_expiry_ms().is_some()) {
         wait("Wait until the keys expire", protocol::provider::KEY_TTL_MS);
     }
     all
@@ -132,7 +145,7 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
 
 /// Runs a client up to the line with index `before`, and pauses it for longer than any lock lasts.
 pub fn pause_before(lab: &Lab<'_>, client: &Label, before: usize) -> Option<Experiment> {
-    lab.script.job_of(lab.variant, client)?;
+    lab.script.interpreter(lab.variant, client.as_str())?;
     let number = before + 1;
     let commands = vec![
         format!("{client} continue to {number}"),

@@ -5,7 +5,11 @@
 #[cfg(test)]
 mod tests;
 
-use protocol::trace::{JobState, TraceEvent, TraceKind};
+use protocol::fence::Column;
+use protocol::ids::Label;
+use protocol::provider::DraftStatus;
+use protocol::trace::field::stored_column;
+use protocol::trace::{JobTurn, TraceEvent, TraceKind};
 use script::job::Response;
 
 use super::retry::RECOGNIZED;
@@ -20,7 +24,10 @@ const THREE_DAYS_MS: u64 = 3 * 24 * 3_600_000;
 
 #[derive(Default)]
 struct Client {
-    place: JobState,
+    /// The name of its next call. `None` before its first move, and once its job has ended.
+    call: Option<String>,
+    /// How its latest step has ended.
+    turn: Option<JobTurn>,
     has_begun: bool,
     is_paused: bool,
 }
@@ -29,14 +36,14 @@ struct Client {
 #[derive(Default)]
 struct Books {
     n_charges: usize,
-    /// Whether the provider has recognized a duplicate.
+    /// Whether the provider has recognized a duplicate, or has reported a draft as charged.
     has_recognized: bool,
     is_marked_paid: bool,
 }
 
 #[derive(Default)]
 pub(super) struct Billing {
-    /// The first word of each of the job's lines.
+    /// The names of the function's calls, in order.
     verbs: Vec<String>,
     clients: [Client; 2],
     books: Books,
@@ -57,13 +64,13 @@ impl Billing {
     }
 
     fn next_verb(&self, client: usize) -> Option<&str> {
-        let (earlier, rest) = self.verbs.split_at_checked(self.clients[client].place.line)?;
-        let verb = rest.first()?;
-        Some(if verb == "read" && earlier.contains(verb) { "reread" } else { verb })
+        let Client { call, turn, .. } = &self.clients[client];
+        turn.map_or(self.verbs.first(), |_| call.as_ref()).map(String::as_str)
     }
 
     fn is_working(&self, client: usize) -> bool {
-        (1..self.verbs.len()).contains(&self.clients[client].place.line)
+        let Client { call, turn, .. } = &self.clients[client];
+        call.is_some() && *turn != Some(JobTurn::Retries)
     }
 
     fn result(&self) -> Option<Board> {
@@ -153,7 +160,11 @@ impl Billing {
         let response = lab.run(&format!("{name} next")).await?;
         self.clients[client].has_begun = true;
         self.read(&lab.own_events().await?);
-        let place = &self.clients[client].place;
+        // The learner steps from request to request, so a function looks at its clock at once.
+        while self.next_verb(client) == Some("clock") {
+            lab.run(&format!("{name} next")).await?;
+            self.read(&lab.own_events().await?);
+        }
         Ok(match (response, self.next_verb(client)) {
             (Response::Rejected, _) if verb == "acquire" => {
                 format!("The lease is taken, so {name} has to wait.")
@@ -163,7 +174,7 @@ impl Billing {
             (Response::Rejected, _) if verb != "release" => {
                 format!("{name}'s {verb} is rejected, so its job fails.")
             }
-            _ if place.line == 0 => format!("The queue will run {name}'s job again."),
+            _ if !self.is_working(client) => format!("The queue will run {name}'s job again."),
             (_, Some(next)) => format!("{name} will {next} next."),
         })
     }
@@ -192,15 +203,19 @@ impl Billing {
     fn read(&mut self, events: &[TraceEvent]) {
         self.books = Books::default();
         for event in events {
+            let paid = event.record.as_ref().and_then(|record| stored_column(record, "paid"));
+            self.books.is_marked_paid |= paid == Some(Column::Boolean(true));
             match &event.kind {
                 TraceKind::EffectPerformed { .. } => self.books.n_charges += 1,
-                TraceKind::EffectReplayed { .. } => self.books.has_recognized = true,
-                TraceKind::WriteApplied { key, .. } => {
-                    self.books.is_marked_paid |= key.as_str() == "status";
+                TraceKind::EffectReplayed { .. }
+                | TraceKind::DraftRetrieved { status: DraftStatus::Succeeded, .. } => {
+                    self.books.has_recognized = true;
                 }
-                TraceKind::JobMoved { state, .. } => {
+                TraceKind::JobMoved { turn, state, .. } => {
                     let client = NAMES.iter().position(|name| *name == event.node.name());
-                    self.clients[client.unwrap_or(A)].place = (**state).clone();
+                    let client = &mut self.clients[client.unwrap_or(A)];
+                    (client.call, client.turn) =
+                        (state.call.as_ref().map(Label::to_string), Some(*turn));
                 }
                 _ => {}
             }

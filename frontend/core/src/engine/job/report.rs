@@ -1,7 +1,7 @@
 //! Words what the search of a script's jobs has found. A result keeps its bounds.
 
 use script::search::{ATTEMPTS_MAX, Caveat, FAULTS_MAX, Progress, Status, TURNS_MAX};
-use script::{JobAction, JobFault, Script};
+use script::{JobFault, Script};
 use strum::VariantArray as _;
 
 use crate::engine::stage::Report;
@@ -24,7 +24,7 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
         Status::Broken => Report::new(
             Tone::Harm,
             format!("A run with {faults} breaks “{subject}”."),
-            "The script's steps are now the shortest such run. Change the job, and search again.",
+            "The script's steps are now the shortest such run. Change the code, and search again.",
         ),
         Status::Stuck => Report::new(
             Tone::Warning,
@@ -36,12 +36,16 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
             ),
         ),
         Status::Holds | Status::Inconclusive => {
-            let rules = if script.rules.len() == 1 { "The rule holds" } else { "The rules hold" };
+            let rules = if script.stated_rules(variant).count() == 1 {
+                "The rule holds"
+            } else {
+                "The rules hold"
+            };
             let (tone, headline) = match status {
                 Status::Holds => (Tone::Protection, format!("{rules}, within these bounds.")),
                 _ => (Tone::Warning, "The search is inconclusive.".to_owned()),
             };
-            let caveats = progress.caveats.iter().filter_map(|it| caveat(script, it));
+            let caveats = progress.caveats.iter().filter_map(|it| caveat(script, variant, it));
             let bounds = format!("{} That took {n_states}.", bounds(script, variant, progress));
             match Vec::from_iter(caveats).join(" ") {
                 caveats if caveats.is_empty() => Report::new(tone, headline, bounds),
@@ -56,17 +60,17 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
             };
             let text = format!(
                 "It reached its memory limit after {n_states}.{covered} Use fewer clients, or name \
-                 fewer kinds of fault in a `faults` line."
+                 fewer kinds of fault with `faults([…])`."
             );
             Report::new(Tone::Warning, "The search stopped without a verdict.", text)
         }
     }
 }
 
-fn caveat(script: &Script, caveat: &Caveat) -> Option<String> {
+fn caveat(script: &Script, variant: &str, caveat: &Caveat) -> Option<String> {
     let line = |number: &usize| {
-        let line = script.jobs.iter().flat_map(|job| &job.lines).find(|it| it.number == *number)?;
-        Some((format!("Line {number}, `{}`,", literal(&line.text)), &line.action))
+        let text = script.code(variant)?.text_of_line(*number)?;
+        Some(format!("Line {number}, `{}`,", literal(text)))
     };
     Some(match caveat {
         Caveat::NeverEnds(client) => format!(
@@ -81,14 +85,11 @@ fn caveat(script: &Script, caveat: &Caveat) -> Option<String> {
             format!("No run tested “{}”, because its values never changed.", literal(title))
         }
         Caveat::LineBeyondBound(number) => {
-            format!("{} ran only past the search's bounds, without faults.", line(number)?.0)
+            format!("{} ran only past the search's bounds, without faults.", line(number)?)
         }
-        Caveat::LineNeverRan(number) => match line(number)? {
-            (line, JobAction::Stop) => format!("{line} never stopped the job."),
-            (line, JobAction::Retry) => format!("{line} never started the job over."),
-            (line, _) => format!("{line} never ran."),
-        },
-        Caveat::RequestNeverSucceeded(number) => format!("{} never took effect.", line(number)?.0),
+        Caveat::LineNeverRan(number) => format!("{} never ran.", line(number)?),
+        Caveat::ExitNeverTaken(number) => format!("{} never had its condition met.", line(number)?),
+        Caveat::RequestNeverSucceeded(number) => format!("{} never took effect.", line(number)?),
         Caveat::EndsIdle(client) => {
             format!("Some runs ended while {} was polling with nothing to do.", literal(client))
         }
@@ -96,20 +97,22 @@ fn caveat(script: &Script, caveat: &Caveat) -> Option<String> {
 }
 
 fn bounds(script: &Script, variant: &str, progress: &Progress) -> String {
-    let clients =
-        script.declarations.clients.iter().filter(|it| script.job_of(variant, it).is_some());
+    let code = script.code(variant);
     let name = |fault: &&JobFault| match fault {
         JobFault::Pause => "pauses",
         JobFault::LostMessage => "lost or late messages",
         JobFault::Crash => "crashes",
         JobFault::KeyExpiry => "expired keys",
+        JobFault::SlowPayment => "slow payments",
         JobFault::LostLock => "lost locks",
         JobFault::Duplicate => "duplicated requests",
         JobFault::Outage => "outages",
     };
+    let confirms = code.is_some_and(|code| code.makes_request("confirm"));
+    let possible = JobFault::VARIANTS.iter().filter(|it| confirms || **it != JobFault::SlowPayment);
     let (tried, others): (Vec<_>, Vec<_>) =
-        JobFault::VARIANTS.iter().partition(|it| script.searched_faults().contains(it));
-    let deadlines = script.reads_clock(variant).then_some("passing deadlines");
+        possible.partition(|it| script.searched_faults(variant).contains(it));
+    let deadlines = code.filter(|it| it.model.program.reads_clock()).map(|_| "passing deadlines");
     let tried = Vec::from_iter(tried.iter().map(name).chain(deadlines).map(str::to_owned));
     let untried = Vec::from_iter(others.iter().map(name).chain(UNTRIED).map(str::to_owned));
     let iterations = match progress.n_iterations {
@@ -120,7 +123,7 @@ fn bounds(script: &Script, variant: &str, progress: &Progress) -> String {
         "The search tried every order of {}, with up to {ATTEMPTS_MAX} attempts each{iterations} and \
          {FAULTS_MAX} faults in a run: {}. It finished any longer run without more faults, and left \
          out {}.",
-        count(clients.count(), "client"),
+        count(script.interpreters(variant).len(), "client"),
         list(&tried),
         list(&untried)
     )

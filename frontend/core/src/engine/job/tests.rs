@@ -54,20 +54,30 @@ fn choose(simulation: &mut Simulation, title: &str) -> String {
 fn a_pause_in_a_gap_outlasts_the_lock_and_marks_its_line() {
     let mut lab = billing();
     let client = Label::try_from("worker-1").unwrap();
-    let pause = plan(&lab, |lab| faults::pause_before(lab, &client, 3)).unwrap();
+    let pause = plan(&lab, |lab| faults::pause_before(lab, &client, 11)).unwrap();
     run(&mut lab, pause);
     let (log, script) = (lab.playback(), lab.script().clone());
     let latest = log.snapshot_at(log.len());
     let lines = listing(&script, "", &log, &latest).unwrap().lines;
     let marked = Vec::from_iter(lines.iter().map(|it| (it.markers.len(), it.gap_note.is_some())));
-    assert_eq!(marked[..4], [(1, false), (0, false), (0, false), (1, true)]);
+    assert_eq!(
+        marked[..6],
+        [(0, false), (1, false), (0, false), (0, false), (0, false), (1, true)]
+    );
     let enabled = controls(&script, "", &log, &latest).into_iter().filter(|it| it.is_enabled);
     let cards = enabled.filter(|it| matches!(it.place, Place::Card(_))).map(|it| it.name());
     assert_eq!(Vec::from_iter(cards), ["Step worker-2: lock"]);
 
     choose(&mut lab, "Run the rest of worker-2's job");
     choose(&mut lab, "Resume worker-1");
-    assert_eq!(log.events().filter(|it| it.kind.is_update()).count(), 0, "a resume sends nothing");
+    let n_sent = |log: &Playback| {
+        log.events()
+            .filter(|it| {
+                it.node.name() == "worker-1" && matches!(it.kind, TraceKind::RequestSent { .. })
+            })
+            .count()
+    };
+    assert_eq!(n_sent(&lab.playback()), n_sent(&log), "a resume sends nothing");
     let caption = choose(&mut lab, "Run the rest of worker-1's job");
     assert!(caption.starts_with("worker-1 paused, its lock expired"), "{caption}");
     assert!(caption.contains("`stripe.charged` is $98"), "{caption}");
@@ -76,8 +86,8 @@ fn a_pause_in_a_gap_outlasts_the_lock_and_marks_its_line() {
 #[test]
 fn a_lost_response_and_a_crash_strike_the_jobs_next_line() {
     let cases: [(usize, &[&str]); 2] = [
-        (4, &["Lose the response to worker-1's charge request"]),
-        (5, &["Crash worker-1 in its job", "Wait until the locks expire"]),
+        (12, &["Lose the response to worker-1's charge request"]),
+        (13, &["Crash worker-1 in its job", "Wait until the locks expire"]),
     ];
     for (line, titles) in cases {
         let mut lab = billing();
@@ -93,7 +103,7 @@ fn a_lost_response_and_a_crash_strike_the_jobs_next_line() {
 #[test]
 fn a_request_that_times_out_can_be_delivered_after_every_job_has_ended() {
     let mut lab = billing();
-    let command = script::parse_command(&lab.script().declarations, "worker-1 continue to 4");
+    let command = script::parse_command(&lab.script().declarations, "worker-1 continue to 12");
     lab.run(async |runner| runner.perform(command.unwrap()).await.map(drop)).unwrap();
     choose(&mut lab, "Hold worker-1's charge request until it times out");
     choose(&mut lab, "Run the rest of worker-1's job");
@@ -132,8 +142,8 @@ fn the_modeled_reports_are_explained() {
 #[test]
 fn a_report_says_holds_only_with_its_bounds() {
     let text = all_scenarios().next().unwrap().to_string();
-    let fixed =
-        with_steps(&text, "").replace("amount=49", "amount=49 id=k") + "faults pause crash\n";
+    let fixed = with_steps(&text, "").replace("charge(49)", "charge(49, { key: 'k' })")
+        + "faults pause crash\n";
     let script = parse(&fixed).unwrap();
     let mut progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
     let report = report::of_search(&script, "", &progress);

@@ -1,10 +1,11 @@
 //! Runs a program against a lab's objects, one script command at a time.
 
+use protocol::hash::fnv1a_32;
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
-use protocol::trace::JobState;
-use script::job::{Interpreter, Response};
+use script::job::Response;
 use script::{ClientCommand, GrantRef, JobAction, JobRequest, Term, Value, duration_text};
 
+use super::interpreter::Place;
 use super::{Line, Program};
 
 /// The objects that a program runs against.
@@ -94,17 +95,13 @@ pub struct Call {
     amount: i64,
     /// The idempotency key that `id=me` stands for.
     id: Label,
-    state: JobState,
+    state: Place,
 }
 
 impl Call {
     pub fn new(program: Program, target: Target, client: &str, amount: i64, id: &str) -> Self {
         let [client, id] = [client, id].map(|text| text.try_into().expect("a valid label"));
-        Self { program, target, client, amount, id, state: JobState::default() }
-    }
-
-    fn interpreter(&self) -> Interpreter<'_> {
-        Interpreter { job: &self.program.job, client: &self.client, number: 0, key: &self.id }
+        Self { program, target, client, amount, id, state: Place::default() }
     }
 
     /// Skips the lines before `line`, which the client has already run.
@@ -153,7 +150,7 @@ impl Call {
 
     /// Ends the sleep that the client is in, if any, and returns it as a script command.
     pub(crate) fn wake(&mut self) -> Option<String> {
-        let JobAction::Sleep(ms) = self.interpreter().line(&self.state)?.action else {
+        let JobAction::Sleep(ms) = self.program.job.lines.get(self.state.line)?.action else {
             return None;
         };
         self.receive(Response::Accepted);
@@ -162,8 +159,18 @@ impl Call {
 
     /// The next line's request, as a script command.
     pub fn request(&self) -> Option<String> {
-        let command = self.interpreter().command_with(&self.state, &|sum| self.resolve(sum))?;
+        let mut command = self.program.job.lines.get(self.state.line)?.request()?.command.clone();
+        command.values_mut().into_iter().for_each(|sum| *sum = self.resolve(sum));
+        if let Some(key) = command.idempotency_key_mut() {
+            *key = if key.as_str() == "random" { self.random_key() } else { self.id.clone() };
+        }
         Some(format!("{} {}", self.client, self.target.address(command)?))
+    }
+
+    /// Stands for an ID that is new in each attempt. It is a hash, so that a run can be repeated.
+    fn random_key(&self) -> Label {
+        let hash = fnv1a_32(format!("{} {}", self.state.n_retries, self.id).into_bytes());
+        Label::try_from(format!("r{:06x}", hash >> 8)).unwrap_or_else(|_| self.id.clone())
     }
 
     /// A program's sum with this call's amount, and with `balance` as `A.balance`.
@@ -196,8 +203,6 @@ impl Call {
 
     /// Like [`Self::receive`], with the value that a condition of the program needs.
     pub(crate) fn receive_value(&mut self, response: Response, value: i64) {
-        let mut state = std::mem::take(&mut self.state);
-        self.interpreter().receive(&mut state, (response, value), 0);
-        self.state = state;
+        self.state.receive(&self.program.job, response, value);
     }
 }

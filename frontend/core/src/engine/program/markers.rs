@@ -73,11 +73,17 @@ pub fn current_lines<'a>(
 /// request is not in the listing has no line.
 fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> Option<usize> {
     use TraceKind::*;
+    if let Some(first) = lines.iter().position(|line| line.step_line.is_some()) {
+        // A job logs its place.
+        return match event {
+            JobMoved { state, .. } => lines.iter().position(|it| it.step_line == Some(state.line)),
+            RequestSent { .. } | ClientPaused => at.or(Some(first)),
+            _ => at,
+        };
+    }
     let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
     let sent = |index: usize| Line::sending(&lines[index].operation.as_deref()?.into());
     match event {
-        // A job knows its place, and its listing marks each of its lines.
-        JobMoved { state, .. } => requests.nth(state.line),
         // A write on the way to the `finally` block is an error handler's, which has no marked line.
         RequestSent { operation, .. }
             if Line::sending(operation) == Some(Line::Write)

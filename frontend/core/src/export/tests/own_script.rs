@@ -170,7 +170,7 @@ fn the_cards_of_a_job_use_its_own_terms() {
          apply stripe total+=49\nstep one One\nworker-1 continue\nworker-2 next");
     let grid = Grid::whole(&log, &snapshot, 1200.0);
     let all = Vec::from_iter(texts(&grid).into_iter().map(|(.., text)| text));
-    for shown in ["job ended", "next: apply", "status = unpaid"] {
+    for shown in ["job ended", "next: add", "status = unpaid"] {
         assert!(all.contains(&shown), "{shown}: {all:?}");
     }
     assert!(!all.contains(&"no fence"), "{all:?}");

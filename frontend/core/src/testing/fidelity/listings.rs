@@ -1,5 +1,6 @@
 //! Runs each client's JavaScript against the responses that the client got, and compares the
-//! requests. `tests/listings/replay.mjs` does that in Node.js.
+//! requests. `tests/listings/replay.mjs` does that in Node.js. A model's listing is the code that runs,
+//! so it needs no such test.
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
@@ -51,10 +52,14 @@ pub(super) fn deviations(transcripts: &[Value]) -> Vec<String> {
 
 #[test]
 fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
-    let stories = lessons().chain(attempts());
+    let stories = lessons().chain(attempts()).filter(|it| it.script.models.is_empty());
     let mut all: Vec<_> =
         stories.map(|it| transcript(&it.name(), &it.run_to_end(), None)).collect();
-    for goal in GOALS.iter().chain(&*ATTACKS).filter(|goal| !goal.step().listings.is_empty()) {
+    for goal in GOALS
+        .iter()
+        .chain(&*ATTACKS)
+        .filter(|goal| !goal.step().listings.is_empty() && goal.story.script.models.is_empty())
+    {
         let runs = goal.plays.iter().map(|play| goal.replay(play));
         all.extend(runs.map(|run| transcript(&goal.story.name(), &run, Some(goal.step()))));
     }

@@ -8,7 +8,7 @@ use protocol::rules::Preset;
 use super::*;
 use crate::runner::Runner;
 use crate::sim_driver::{SimDriver, block_on};
-use crate::{parse, parse_command};
+use crate::{parse, parse_command, with_model_files};
 
 const START_MS: u64 = 1_700_000_000_000;
 
@@ -16,7 +16,8 @@ const START_MS: u64 = 1_700_000_000_000;
 /// logged, and the values' names, which the runner takes from the script.
 fn assert_restored(runner: &Runner<SimDriver>, log: &[TraceEvent], context: &str) {
     for client in runner.clients() {
-        let restored = Client::restore(client.name.clone(), START_MS, log);
+        let job = runner.script().interpreter(runner.variant(), client.name.as_str());
+        let restored = Client::restore(client.name.clone(), job, START_MS, log).unwrap();
         let value_names = restored.value_names.clone();
         let expected = Client { n_messages: 0, next_fault: None, value_names, ..client.clone() };
         assert_eq!(format!("{restored:?}"), format!("{expected:?}"), "{context}");
@@ -45,7 +46,10 @@ fn assert_restored_after_each(commands: &[&str]) {
 fn clients_are_restored_after_every_step_of_every_lesson() {
     let course = concat!(env!("CARGO_MANIFEST_DIR"), "/../course");
     for (slug, folder) in test_support::folders_with(course, "script.txt") {
-        let script = parse(&fs::read_to_string(folder.join("script.txt")).unwrap()).unwrap();
+        let read = |name: &str| fs::read_to_string(folder.join(name)).ok();
+        let text =
+            with_model_files(&read("script.txt").unwrap(), |it| read(&format!("models/{it}")));
+        let script = parse(&text).unwrap();
         for variant in &script.variants {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
             let mut runner = Runner::new(script.clone(), &variant.id, Rc::clone(&driver));

@@ -114,7 +114,7 @@ fn random_steps(text: &str, pick: &mut impl FnMut(usize) -> usize) -> String {
             ),
             _ => (&[], String::new()),
         };
-        if n_faults + kinds.len() <= FAULTS_MAX.into()
+        if n_faults + kinds.len() <= usize::from(FAULTS_MAX)
             && kinds.iter().all(|it| script.faults.contains(it))
         {
             n_faults += kinds.len();

@@ -4,22 +4,59 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::{Label, Name};
 
-/// A client's place in its job, and what it knows in this attempt.
+/// A client's place in its job, and how it got there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct JobState {
-    /// The index of the next line. Once the job has ended, it is the number of lines.
+    /// The index of the next step's line. Once the job has ended, it is past the last line.
     pub line: usize,
+    /// The name of the next request, or else `sleep` or `clock`. Absent once the job has ended, and in
+    /// logs from earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<Label>,
     /// How often the job has started over.
     pub n_retries: u32,
-    /// Whether the job starts over after its `finally` lines.
-    pub will_retry: bool,
-    /// The job's variables, ordered by name.
-    pub variables: Vec<(Label, i64)>,
-    /// The locks that the client has acquired, and not yet tried to release.
-    pub locks: Vec<Name>,
     /// When the current `sleep` ends, in ms of held time since the run began.
     pub wakes_at_ms: Option<u64>,
+    /// What the step has taken in. Absent for a crash, and in logs from earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub input: Option<JobInput>,
+    /// Present if the step has begun a loop's next iteration.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub iteration: Option<Iteration>,
+    /// The title of each assertion that the step has checked, with whether it held.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assertions: Vec<(String, bool)>,
+    /// In logs from earlier releases: whether the job starts over after its `finally` lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub will_retry: Option<bool>,
+    /// In logs from earlier releases: the job's variables.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variables: Option<Vec<(Label, i64)>>,
+    /// In logs from earlier releases: the locks that the client has acquired.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub locks: Option<Vec<Name>>,
+}
+
+/// Everything from outside that decides where a step leads, so that it can be taken again.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct JobInput {
+    /// The held time since the run began.
+    pub run_ms: u64,
+    /// The JSON of the response, if the step was a request that got one.
+    pub response: Option<String>,
+}
+
+/// What an iteration of a loop has achieved.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum Iteration {
+    /// The client is in a new state.
+    Advances,
+    /// The client is in a state in which it has been before, as after a poll.
+    Repeats,
 }
 
 /// How a job has left a line.
@@ -27,13 +64,13 @@ pub struct JobState {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum JobTurn {
-    /// It goes on to a later line, or ends after its last.
+    /// It goes on, or ends after its last line.
     Continues,
-    /// It skips to its `finally` lines, and won't start over.
+    /// It returns early or gives up, so only its `finally` blocks are left.
     Stops,
     /// It starts over.
     Retries,
-    /// Its process has crashed, without running the `finally` lines.
+    /// Its process has crashed, without running the `finally` blocks.
     Crashes,
 }
 
@@ -46,10 +83,18 @@ mod tests {
         "line":5,"n_retries":1,"will_retry":false,"variables":[["status",1]],"locks":["billing"],
         "wakes_at_ms":null}}"#;
 
+    /// The event as 0.4.0 stores it.
+    const STORED_WITH_INPUT: &str = r#"{"kind":"job_moved","turn":"continues","condition":null,"state":{
+        "line":11,"call":"read","n_retries":0,"wakes_at_ms":null,"iteration":"repeats",
+        "input":{"run_ms":30000,"response":"{\"outcome\":\"released\"}"},
+        "assertions":[["In stock",true]]}}"#;
+
     #[test]
     fn a_stored_move_opens_whole() {
-        let event: TraceKind = serde_json::from_str(STORED).unwrap();
-        let stored: serde_json::Value = serde_json::from_str(STORED).unwrap();
-        assert_eq!(serde_json::to_value(&event).unwrap(), stored);
+        for text in [STORED, STORED_WITH_INPUT] {
+            let event: TraceKind = serde_json::from_str(text).unwrap();
+            let stored: serde_json::Value = serde_json::from_str(text).unwrap();
+            assert_eq!(serde_json::to_value(&event).unwrap(), stored);
+        }
     }
 }

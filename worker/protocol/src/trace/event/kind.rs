@@ -94,8 +94,8 @@ pub enum TraceKind {
     ClientResumed {
         paused_ms: u64,
     },
-    /// The client has left a line of its job. `condition` is that of the `stop` or `retry` line
-    /// that it has taken, as the script has it.
+    /// The client has taken a step of its job. `condition` is that of the `if` under which it has then
+    /// returned, or set out to start over, as its code has it.
     JobMoved {
         turn: JobTurn,
         condition: Option<String>,

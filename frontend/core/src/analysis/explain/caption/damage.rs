@@ -2,6 +2,7 @@
 //!
 //! The amounts add up: the balance that should be, plus the damage that is named, is the stored one.
 
+use protocol::fence::Column;
 use protocol::ids::ObjectKind;
 use protocol::invariant::{Breach, Field, Invariant, StatedRule, WriteEffect};
 use protocol::provider::CHARGED;
@@ -55,14 +56,18 @@ fn of_rule(
     rule: &StatedRule,
     breach: &Breach,
 ) -> String {
-    let value = |(field @ (object, key), value): (&Field, &Option<i64>)| {
+    let value = |(field @ (object, key), value): (&Field, &Option<Column>)| {
+        if let Some(other @ (Column::Text(_) | Column::Boolean(_))) = value {
+            return format!("`{}.{key}` is {}", object.name(), literal(&other.to_string()));
+        }
+        let value = value.as_ref().map(Column::number);
         if object.object_kind() == Some(ObjectKind::Provider) {
             let value = value.unwrap_or(0);
             let value = if key.as_str() == CHARGED { dollars(value) } else { value.to_string() };
             return format!("`{}.{key}` is {value}", object.name());
         }
         let key = key.as_str();
-        let value = names.value_read(key, *value).map(|value| {
+        let value = names.value_read(key, value).map(|value| {
             match rule.is_amount(field) && !names.is_state(key) {
                 true => dollars(value),
                 false => names.stored_value(key, value),
@@ -75,6 +80,7 @@ fn of_rule(
     let (title, event) = (literal(&rule.title), log.at(finding.index));
     let client = event.request.as_ref().and_then(sender_of).filter(|_| event.kind.is_update());
     let result = match client {
+        _ if rule.is_assertion() => format!("{}'s assertion “{title}” fails.", event.node.name()),
         _ if rule.is_at_end => format!("The run ends with “{title}” broken: {values}."),
         _ if breach.changes.is_empty() => format!("“{title}” is broken from the start: {values}."),
         Some(client) if log.is_first_breach(finding) => {

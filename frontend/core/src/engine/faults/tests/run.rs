@@ -85,7 +85,7 @@ impl Run {
     pub(super) fn has_finished_jobs(&self) -> bool {
         let (script, variant) = (self.runner.script(), self.runner.variant());
         let all = places(script, variant, &self.log, self.log.len());
-        !all.is_empty() && all.iter().all(|(interpreter, state)| interpreter.line(state).is_none())
+        !all.is_empty() && all.iter().all(|place| place.next.is_none())
     }
 
     /// Runs an entry, and checks that it does what it says, in time, with a result to draw.

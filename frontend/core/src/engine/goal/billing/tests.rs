@@ -2,9 +2,10 @@
 
 use std::assert_matches;
 
+use lessons::html::highlight::{JAVASCRIPT, line_html};
 use lessons::lesson::{Attempts, Lesson};
 use script::search::{Search, Status};
-use script::{JobFault, JobLine, Script, parse};
+use script::{JobFault, Script, parse};
 
 use crate::engine::goal::Standing;
 use crate::testing::fidelity::plays::ATTACKS;
@@ -73,9 +74,7 @@ fn a_key_needs_no_lock_until_it_expires() {
 #[test]
 fn the_job_that_opens_in_the_sandbox_is_the_last_fix() {
     let opened = parse(&lesson().parse_script().unwrap().of_variant("stored").to_string()).unwrap();
-    let lines = |script: &Script, variant| {
-        Vec::from_iter(script.jobs_of(variant).flat_map(|it| &it.lines).map(|it| it.text.clone()))
-    };
+    let lines = |script: &Script, variant| script.code(variant).unwrap().source.clone();
     assert_eq!(lines(&opened, ""), lines(&attempts(), "expired-key-3"));
     assert_eq!(broken_rule(&opened, "", &[]), None);
     assert!(lesson().debrief_html.contains(&format!("/lab#lesson={SLUG}&amp;variant=stored")));
@@ -87,7 +86,7 @@ fn a_play_wins_exactly_if_the_invoice_is_charged_twice_or_never() {
         for play in &played.plays {
             let (mut run, place) = (played.replay(play), format!("{}: {play:?}", played.goal.id));
             let is_harmed =
-                run.has("stripe.charged=98") || run.has("stripe.charged=0 invoices.status=paid");
+                run.has("stripe.charged=98") || run.has("stripe.charged=0 invoice.paid=true");
             assert_eq!(play.board.standing == Standing::Won, is_harmed, "{place}");
             assert!(!play.board.caption.is_empty(), "{place}");
         }
@@ -95,13 +94,21 @@ fn a_play_wins_exactly_if_the_invoice_is_charged_twice_or_never() {
 }
 
 #[test]
-fn each_listing_marks_every_line_of_its_job() {
+fn each_listing_is_the_function_that_runs() {
     let own = lesson().focus.iter().map(|step| (lesson().parse_script().unwrap(), step));
     let attacked = lesson().attempts.iter().flat_map(|it| &it.steps).map(|it| (attempts(), it));
     for (script, step) in own.chain(attacked) {
-        let job = script.jobs_of(&step.variant).flat_map(|it| &it.lines).map(JobLine::verb);
-        let marked = lesson().listings_of(step)[0].lines.iter().flat_map(|it| &it.operation);
-        let job = Vec::from_iter(job.map(|verb| verb.replace("charge", "call")));
-        assert_eq!(Vec::from_iter(marked.cloned()), job, "{}", step.variant);
+        let code = script.code(&step.variant).unwrap().listing();
+        let runs = Vec::from_iter(code.iter().map(|(_, text)| line_html(text, JAVASCRIPT)));
+        let shown = lesson().listings_of(step)[0].lines.iter().map(|it| it.html.clone());
+        assert_eq!(Vec::from_iter(shown), runs, "{}", step.variant);
     }
+}
+
+#[test]
+fn the_last_fix_needs_its_check_of_the_payments_status() {
+    let source = &attempts().code("expired-key-3").unwrap().source.clone();
+    let unchecked = parse(&source.replace(r#"draft.status !== "succeeded""#, "false")).unwrap();
+    assert_eq!(broken_rule(&unchecked, "", SHORT), None);
+    assert_eq!(broken_rule(&unchecked, "", &[]).as_deref(), Some(NEVER));
 }

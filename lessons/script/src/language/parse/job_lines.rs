@@ -1,19 +1,37 @@
-//! Parses jobs, the `faults` line, and the commands that run a job.
+//! Reads the `job` lines of saved scripts, links and plans, and turns them into a model.
+//!
+//! [`syntax`] has what they say, [`values`] parses their sums, and [`function`] prints the TypeScript.
+//!
+//! Invariant: the function makes the requests that the lines made, and a step such as `A continue to 4`
+//! still counts those lines.
 
-use protocol::ids::Label;
+mod function;
+mod names;
+mod syntax;
+#[cfg(test)]
+mod tests;
+pub(super) mod values;
+
+use std::sync::Arc;
+
+use protocol::ids::{Label, ObjectKind};
 use strum::VariantArray as _;
 
 use super::client_commands::parse_client_command;
-use super::job_values::{BUILT_IN, parse_condition};
 use super::name_errors::closest_match;
 use super::names::client;
 use super::value_names::is_word;
 use super::{Parsed, duration, is_request, label};
+use crate::job::Code;
 use crate::language::tokens::Tokens;
 use crate::{
-    ClientCommand, Declarations, JOB_LINES_MAX, Job, JobAction, JobCommand, JobFault, JobLine,
-    JobRequest, OnFailure, ProviderOperation, Script, ScriptError, VariantFilter,
+    ClientCommand, Declarations, ProviderOperation, Script, ScriptError, ScriptModel,
+    VariantFilter, compiler,
 };
+use function::Printed;
+use syntax::JOB_LINES_MAX;
+pub use syntax::{Job, JobAction, JobCondition, JobLine, JobRequest, OnFailure};
+use values::{BUILT_IN, parse_condition};
 
 const JOBS_MAX: usize = 3;
 const REQUESTS: [&str; 14] = [
@@ -54,6 +72,8 @@ pub(super) fn parse_heading(
     let has_other_job = |it: &&Label| others.iter().any(|job| job.clients.contains(it));
     let problem = if script.declarations.clients.is_empty() {
         "declare the clients that run it first: clients A B".to_owned()
+    } else if variants_of(script, &only).any(|it| script.code(it).is_some()) {
+        "the script has a model: write this job as a function in it".to_owned()
     } else if others.iter().any(|job| job.name == name) {
         format!("job {name} already exists: choose another name")
     } else if variants_of(script, &only).any(|it| script.jobs_of(it).count() == JOBS_MAX) {
@@ -106,25 +126,31 @@ pub(super) fn parse_job_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Pa
     Err(tokens.error(problem))
 }
 
-/// Fails unless `client` has a job wherever the next line of the script runs.
-pub(super) fn check_client(
-    script: &Script,
-    only: &VariantFilter,
-    client: &Label,
-) -> Result<(), String> {
-    let has_step = |it: &&str| script.steps.last().is_none_or(|step| step.only.includes(it));
-    let mut variants = variants_of(script, only).filter(has_step);
-    let Some(variant) = variants.find(|it| script.job_of(it, client).is_none()) else {
-        return Ok(());
-    };
-    let place = if script.variants.len() > 1 { format!(" in {variant}") } else { String::new() };
-    Err(format!("{client} has no job{place}: declare one above the first step"))
+/// The IDs that a filter selects.
+fn variants_of<'a>(script: &'a Script, only: &VariantFilter) -> impl Iterator<Item = &'a str> {
+    script.variant_ids().filter(|it| only.includes(it))
 }
 
-/// The IDs that a filter selects. A script without variants has one with an empty ID.
-fn variants_of<'a>(script: &'a Script, only: &VariantFilter) -> impl Iterator<Item = &'a str> {
-    let unnamed = script.variants.is_empty().then_some("");
-    script.variants.iter().map(|it| it.id.as_str()).chain(unnamed).filter(|it| only.includes(it))
+/// Gives each variant that has jobs the model that they stand for. A page without the compiler can
+/// still read the script, though not run it.
+pub(super) fn convert(script: &mut Script) -> Parsed<()> {
+    let mut models = Vec::new();
+    for variant in script.variant_ids() {
+        let Some(first) = script.jobs_of(variant).next() else { continue };
+        let (line, text) = (first.number, format!("job {}", first.name));
+        let failed = |problem: String| ScriptError { line, text: text.clone(), problem };
+        let Printed { source, nodes, origins } = function::print(script, variant)?;
+        let Some(model) = compiler::compile(&source) else { continue };
+        let model = model.map_err(|errors| failed(errors[0].to_string()))?;
+        let code =
+            Code::converted(&source, model, nodes, origins).map_err(|it| failed(it.message))?;
+        let only = VariantFilter(
+            script.variants.first().map(|_| variant.to_owned()).into_iter().collect(),
+        );
+        models.push(ScriptModel { only, code: Arc::new(code) });
+    }
+    script.models.extend(models);
+    Ok(())
 }
 
 /// The error for a job that has no lines, or no clients.
@@ -226,7 +252,9 @@ fn parse_request(
         return Err(tokens.error(problem));
     }
     let variable = named.or_else(|| Label::try_from(default?).ok());
-    Ok(JobRequest { verb, command, variable, on_failure: None, has_watchdog })
+    let is_to_resource = matches!(&command, ClientCommand::Apply { object, .. }
+        if declarations.of_kind(ObjectKind::Resource).any(|it| it == object));
+    Ok(JobRequest { verb, command, variable, on_failure: None, has_watchdog, is_to_resource })
 }
 
 fn parse_variable(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Label> {
@@ -240,32 +268,4 @@ fn parse_variable(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parse
         return Err(tokens.error(format!("{name} already has a meaning: choose another name")));
     }
     label(tokens, name)
-}
-
-/// Parses `faults pause crash`.
-pub(super) fn parse_faults(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
-    tokens.next("faults")?;
-    let known = Vec::from_iter(JobFault::VARIANTS.iter().map(JobFault::to_string)).join(" ");
-    let mut faults = Vec::new();
-    while faults.is_empty() || !tokens.is_empty() {
-        let word = tokens.next(&format!("the faults to search for: faults {known}"))?;
-        let fault = word.trim_end_matches(',').parse();
-        faults.push(
-            fault.map_err(|_| tokens.error(format!("{word:?} is not a fault: use {known}")))?,
-        );
-    }
-    script.faults = faults;
-    Ok(())
-}
-
-/// Parses what follows a client's name, if it is `next` or `continue`.
-pub(super) fn parse_job_command(tokens: &mut Tokens<'_>) -> Parsed<Option<JobCommand>> {
-    if tokens.take_all(&["continue", "to"]) {
-        let word = tokens.next("the number of a line in the job: A continue to 3")?;
-        let index = word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
-        let problem = || tokens.error(format!("{word:?} is not a line of the job: count from 1"));
-        return Ok(Some(JobCommand::Continue(Some(index.ok_or_else(problem)?))));
-    }
-    let next = tokens.take("next").then_some(JobCommand::Next);
-    Ok(next.or_else(|| tokens.take("continue").then_some(JobCommand::Continue(None))))
 }

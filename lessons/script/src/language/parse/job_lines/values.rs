@@ -2,18 +2,22 @@
 
 use protocol::ids::Label;
 
-use super::Parsed;
-use super::name_errors::closest_match;
-use super::value_names::value_of_key;
+use crate::language::parse::name_errors::closest_match;
+use crate::language::parse::value_names::value_of_key;
+use crate::language::parse::{Parsed, value};
 use crate::language::rule::split_comparison;
 use crate::language::tokens::Tokens;
 use crate::{Declarations, JobCondition, Term, Value, parse_duration};
 
+/// The variable for the held time in seconds, which starts at 1.
+pub(super) const NOW: &str = "now";
+/// The variable for the client's number, and the idempotency key that is the same in all its attempts.
+pub(super) const ME: &str = "me";
 /// The variables that every job has.
-pub(super) const BUILT_IN: [&str; 2] = [crate::job::NOW, crate::job::ME];
+pub(super) const BUILT_IN: [&str; 2] = [NOW, ME];
 
 /// Parses a sum such as `balance+20` or `sent+12h`. An earlier line must have set each variable.
-pub(super) fn job_value(
+pub(in crate::language::parse) fn job_value(
     declarations: &Declarations,
     variables: &[Label],
     tokens: &Tokens<'_>,
@@ -62,6 +66,6 @@ pub(super) fn parse_condition(
         ));
     };
     let right = value_of_key(declarations, tokens, left, right)?;
-    let left = super::value(declarations, tokens, left)?;
+    let left = value(declarations, tokens, left)?;
     Ok(JobCondition { text: text.to_owned(), left, comparison, right })
 }

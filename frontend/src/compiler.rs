@@ -1,0 +1,65 @@
+//! Loads what [`script::parse`] needs for a model: the compiler, or a lesson's compiled models.
+
+use std::rc::Rc;
+
+use leptos::prelude::*;
+use script::compiler::{install, is_installed};
+use script::{Script, ScriptError, needs_compiler};
+use wasm_bindgen_futures::spawn_local;
+
+use crate::chunks::{LoadError, Render, load, when_loaded};
+
+thread_local! {
+    static INSTALLED: ArcTrigger = ArcTrigger::new();
+}
+
+/// Loads the compiler. If that fails, the page still works, and a model's error says what to do.
+pub(crate) async fn load() {
+    if !is_installed()
+        && let Ok(install) = load!(compiler, install => fn()).await
+    {
+        install();
+        INSTALLED.with(ArcTrigger::notify);
+    }
+}
+
+/// Loads the compiler, if a script needs it.
+pub(crate) async fn load_for(text: &str) {
+    if needs_compiler(text) {
+        load().await;
+    }
+}
+
+/// Renders a view in which the user can enter a model, once the compiler has loaded.
+pub(crate) fn before(view: impl Fn() -> AnyView + Clone + 'static) -> AnyView {
+    if is_installed() {
+        return view();
+    }
+    when_loaded(Rc::new(move || {
+        let view = view.clone();
+        Box::pin(async move {
+            load().await;
+            Ok(Box::new(view) as Render)
+        })
+    }))
+}
+
+/// Parses a script in a reactive scope, which runs again once a missing compiler has loaded.
+pub(crate) fn parse_tracked(text: &str) -> Result<Script, ScriptError> {
+    if !is_installed() && needs_compiler(text) {
+        INSTALLED.with(ArcTrigger::track);
+        spawn_local(load());
+    }
+    script::parse(text)
+}
+
+/// Makes a lesson's compiled models known. `json` is [`Lesson::models`](lessons::lesson::Lesson::models).
+pub(crate) async fn preload(json: &str) -> Result<(), String> {
+    let read: Result<_, LoadError> =
+        load!(panels, read_models => fn(&str) -> Result<(), String>).await;
+    read.map_err(|_| "Part of this page failed to load. Check your connection.".to_owned())?(json)
+}
+
+fn read_models(json: &str) -> Result<(), String> {
+    protocol::json::from_str(json).map(script::compiler::preload).map_err(|error| error.to_string())
+}

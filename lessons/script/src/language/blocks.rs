@@ -1,0 +1,85 @@
+//! Splits a script's text into its lines and its models, which are TypeScript.
+//!
+//! A model stands between the lines `model` and `end model`. A text that starts as TypeScript does is one
+//! model, so that a model's file opens as it is.
+
+use super::normalize::lines;
+
+pub(super) const BEGIN: &str = "model";
+pub(super) const END: &str = "end model";
+
+/// No script starts with one of these.
+const FIRST_WORDS: [&str; 8] =
+    ["import ", "import{", "//", "/*", "const ", "async ", "function ", "export "];
+
+pub(super) enum Block<'a> {
+    Line(&'a str),
+    /// The heading has any prefix of variants. It is `None` if the whole text is the model.
+    Model {
+        heading: Option<&'a str>,
+        source: String,
+        is_closed: bool,
+    },
+}
+
+/// Each block, with the number of its first line.
+pub(super) fn blocks(text: &str) -> impl Iterator<Item = (usize, Block<'_>)> {
+    let first = lines(text).map(str::trim).find(|line| !line.is_empty()).unwrap_or_default();
+    let is_file = FIRST_WORDS.iter().any(|word| first.starts_with(word));
+    let mut rest = lines(text).zip(1..).peekable();
+    std::iter::from_fn(move || {
+        let (line, number) = *rest.peek()?;
+        let heading = (!is_file).then(|| rest.next().map_or(line, |(line, _)| line));
+        if heading.is_some_and(|line| !is_heading(line)) {
+            return Some((number, Block::Line(line)));
+        }
+        let (mut source, mut is_closed) = (String::new(), is_file);
+        for (line, _) in rest.by_ref() {
+            if !is_file && line.trim().eq_ignore_ascii_case(END) {
+                is_closed = true;
+                break;
+            }
+            source.extend([line, "\n"]);
+        }
+        let source = source.trim_end().to_owned() + "\n";
+        Some((number, Block::Model { heading, source, is_closed }))
+    })
+}
+
+fn is_heading(line: &str) -> bool {
+    let line = line.split('#').next().unwrap_or_default().trim();
+    let word = line.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(line, |it| it.1);
+    word.trim().eq_ignore_ascii_case(BEGIN)
+}
+
+impl Block<'_> {
+    /// Its text in a script that goes on after it, without the last line break.
+    pub(super) fn text(&self) -> String {
+        match self {
+            Self::Line(line) => (*line).to_owned(),
+            Self::Model { heading, source, .. } => {
+                format!("{}\n{source}{END}", heading.unwrap_or(BEGIN))
+            }
+        }
+    }
+}
+
+/// Whether parsing `text` takes [the compiler](crate::compiler), unless its models are preloaded.
+pub fn needs_compiler(text: &str) -> bool {
+    let is_job = |word: &str| word.eq_ignore_ascii_case("job");
+    blocks(text).any(|(_, block)| match block {
+        Block::Line(line) => line.split_whitespace().take(2).any(is_job),
+        Block::Model { .. } => true,
+    })
+}
+
+/// Replaces each line such as `[locked] model locked.ts` by the model that `read` finds under that name.
+pub fn with_model_files(text: &str, read: impl Fn(&str) -> Option<String>) -> String {
+    let inlined = |line: &str| {
+        let (heading, name) = line.trim_end().rsplit_once(' ').filter(|it| is_heading(it.0))?;
+        Some(format!("{heading}\n{}{END}\n", read(name)?))
+    };
+    text.split_inclusive('\n')
+        .map(|line| inlined(line).unwrap_or_else(|| line.to_owned()))
+        .collect()
+}
