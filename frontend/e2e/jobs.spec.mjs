@@ -78,7 +78,10 @@ test("a model that can't be searched says why", () =>
     const { result, editor, search } = await open(page, BROKEN);
     await editor.fill(BROKEN.replace("await invoice.read", "await invocie.read").replace("await stripe", "stripe"));
     await search();
-    await page.getByTestId("script-problem").getByText(/Line 10: .*did you mean `invoice`.*Line 12: .*put `await`/s).waitFor();
+    await page
+      .getByTestId("script-problem")
+      .getByText(/Line 10: .*did you mean `invoice`.*Line 12: .*put `await`/s)
+      .waitFor();
     await editor.fill(BROKEN.replace(/^rule.*\n/m, ""));
     await search();
     await result.getByText("The model has no rule").waitFor();
@@ -129,7 +132,10 @@ test("a rule that no run tested is inconclusive", () =>
     const { result, search } = await open(page, modeled("charge-that-never-runs"));
     await search();
     await result.getByText("The search is inconclusive.").waitFor();
-    assert.match(await result.innerText(), /No run tested “One charge”.*Line 9, await stripe.charge\(49\);, never ran/s);
+    assert.match(
+      await result.innerText(),
+      /No run tested “One charge”.*Line 9, await stripe.charge\(49\);, never ran/s,
+    );
   }));
 
 test("a damaged download of the search says what to do, and the next search works", () =>

@@ -1,9 +1,6 @@
 // Generated from the table of calls.
 
 declare module "fencepost" {
-  /** What a column can hold. */
-  export type Column = number | string | boolean | null;
-
   /** What a request throws. Its `code` is `timeout` if the outcome is unknown, or else says why it was rejected. */
   export interface RequestError extends Error {
     readonly code: string;
@@ -111,7 +108,7 @@ declare module "fencepost" {
   }
 
   /** One row of a database. Each call is one atomic statement. */
-  export function row<Columns extends Record<string, Column>>(columns: Columns, options?: { exists?: boolean }): Row<Columns> & Readonly<Columns> & { readonly exists: boolean };
+  export function row<Columns extends Record<string, unknown>>(columns: Columns, options?: { exists?: boolean }): Row<Columns> & Readonly<Columns> & { readonly exists: boolean };
 
   export interface Resource<Key> {
     /** Reads one key with its version, as etcd's `get` does. */

@@ -8,10 +8,7 @@ use crate::Fault;
 use crate::calls::{Call, Helper, Kind, UNITS};
 
 /// The types that the table's signatures name.
-const TYPES: &str = r#"  /** What a column can hold. */
-  export type Column = number | string | boolean | null;
-
-  /** What a request throws. Its `code` is `timeout` if the outcome is unknown, or else says why it was rejected. */
+const TYPES: &str = r#"  /** What a request throws. Its `code` is `timeout` if the outcome is unknown, or else says why it was rejected. */
   export interface RequestError extends Error {
     readonly code: string;
   }
@@ -106,9 +103,10 @@ fn object(kind: Kind) -> String {
     let function: &str = kind.into();
     // A rule reads an object's stored values as its fields.
     let (interface, generics, fields) = match kind {
+        // With `boolean` in the bound, `tsc` would take a column that starts as `false` to stay so.
         Kind::Row => (
             "Row<Columns>".to_owned(),
-            "<Columns extends Record<string, Column>>",
+            "<Columns extends Record<string, unknown>>",
             " & Readonly<Columns> & { readonly exists: boolean }",
         ),
         Kind::Resource | Kind::Counter => {

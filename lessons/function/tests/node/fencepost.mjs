@@ -58,7 +58,14 @@ function declare() {
   return handle;
 }
 
-export { declare as counter, declare as lease, declare as lockServer, declare as provider, declare as resource, declare as row };
+export {
+  declare as counter,
+  declare as lease,
+  declare as lockServer,
+  declare as provider,
+  declare as resource,
+  declare as row,
+};
 export const [SECONDS, MINUTES, HOURS, DAYS] = [1_000, 60_000, 3_600_000, 86_400_000];
 export const sleep = (ms) => wait({ sleep: ms });
 export const rule = () => {};

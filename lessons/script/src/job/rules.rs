@@ -59,7 +59,7 @@ impl Code {
             }
             kind => declared.initial.contains_key(name) || kind == Kind::Row && name == EXISTS,
         };
-        Some((self.nodes[object].clone(), name.try_into().ok()?)).filter(|_| is_known)
+        is_known.then_some((self.nodes[object].clone(), name.try_into().ok()?))
     }
 
     fn rule(&self, title: &str) -> Option<&function::Rule> {

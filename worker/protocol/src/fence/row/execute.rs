@@ -14,7 +14,7 @@ use crate::trace::{DecidedBy, TraceKind, decided};
 struct Rejection {
     reply: FenceReply,
     /// The first filter that is false.
-    filter: Option<Filter>,
+    filter: Option<Box<Filter>>,
     decided_by: Option<DecidedBy>,
 }
 
@@ -83,6 +83,7 @@ impl FencedResource {
             _ => (None, None),
         };
         let (outcome, columns) = (<&str>::from(&reply).into(), self.record.row.clone());
+        let filter = filter.map(|it| *it);
         let kind = TraceKind::RowRejected { statement, outcome, filter, fence, reason, columns };
         events.push((kind, decided_by));
         reply
@@ -121,7 +122,7 @@ fn changed(row: Option<&Columns>, modify: &Modify) -> Result<Option<Columns>, Re
     let mut failed = None;
     for filter in filters {
         if !holds(filter, column(row, &filter.column)?)? {
-            failed.get_or_insert_with(|| filter.clone());
+            failed.get_or_insert_with(|| Box::new(filter.clone()));
         }
     }
     if failed.is_some() {
