@@ -111,9 +111,15 @@ struct Handler {
 impl Process {
     /// A process that is about to run `function` without arguments.
     pub fn start(program: &Program, function: FunctionId) -> Self {
-        let (frames, stack, handlers, n_operands, has_thrown) = Default::default();
-        let mut process = Self { frames, stack, handlers, n_operands, has_thrown };
-        process.call(program, function, 0);
+        Self::start_with(program, function, &[])
+    }
+
+    /// Like [`Self::start`], with at most one argument for each of the function's parameters.
+    pub fn start_with(program: &Program, function: FunctionId, arguments: &[Value]) -> Self {
+        let (frames, handlers, n_operands, has_thrown) = Default::default();
+        let mut process =
+            Self { frames, stack: arguments.to_vec(), handlers, n_operands, has_thrown };
+        process.call(program, function, arguments.len());
         process
     }
 

@@ -23,6 +23,8 @@ pub(crate) struct Function {
     /// Empty for a function that is passed to a call.
     pub(crate) name: String,
     pub(crate) is_async: bool,
+    /// The names of its parameters. One that is destructured has an empty name.
+    pub(crate) parameters: Vec<String>,
     pub(crate) span: Span,
     /// The number of its variables. The first ones receive its arguments.
     pub(crate) n_slots: usize,
@@ -119,6 +121,17 @@ impl Program {
     /// A function's name. It is empty for a function that is passed to a call.
     pub fn name_of(&self, function: FunctionId) -> &str {
         &self.functions[function].name
+    }
+
+    /// The names of a function's parameters. One that is destructured has an empty name.
+    pub fn parameters_of(&self, function: FunctionId) -> &[String] {
+        &self.functions[function].parameters
+    }
+
+    /// The async functions that have a name.
+    pub fn async_functions(&self) -> impl Iterator<Item = FunctionId> {
+        let all = self.functions.iter().enumerate();
+        all.filter(|(_, it)| it.is_async && !it.name.is_empty()).map(|(id, _)| id)
     }
 
     /// The code of a function.

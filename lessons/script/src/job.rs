@@ -11,6 +11,7 @@
 mod arguments;
 mod code;
 mod deadlines;
+mod invocation;
 mod requests;
 mod responses;
 mod rules;
@@ -31,6 +32,8 @@ use crate::{ClientCommand, Script};
 pub use code::{Code, Gap};
 pub(crate) use code::{Origin, Role};
 pub(crate) use deadlines::{DURATION_MAX_MS, deadlines_ms};
+use invocation::Entry;
+pub use invocation::Invocation;
 pub use responses::Response;
 pub(crate) use rules::{Values, stored_values};
 
@@ -51,6 +54,10 @@ pub struct Interpreter<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct JobRun {
     stage: Stage,
+    /// The call that a step has begun, in place of the declared one.
+    entry: Option<Arc<Entry>>,
+    /// How many calls the steps have begun.
+    n_calls: u32,
     /// How often the job has started over.
     pub(crate) n_retries: u32,
     /// The random IDs that this attempt has made.
@@ -124,6 +131,7 @@ pub(crate) struct Turn {
 /// The host of one stretch of a client's code.
 struct Tracer<'a> {
     interpreter: Interpreter<'a>,
+    n_calls: u32,
     n_retries: u32,
     n_ids: u32,
     turn: Turn,
@@ -170,7 +178,13 @@ impl JobRun {
     }
 
     fn start_over(&mut self) {
-        *self = Self { n_retries: self.n_retries + 1, ..Self::default() };
+        self.reset(Stage::Starting, self.n_retries + 1);
+    }
+
+    /// Forgets all but the call.
+    fn reset(&mut self, stage: Stage, n_retries: u32) {
+        let (entry, n_calls) = (self.entry.take(), self.n_calls);
+        *self = Self { stage, entry, n_calls, n_retries, ..Self::default() };
     }
 }
 
@@ -265,7 +279,7 @@ impl<'a> Interpreter<'a> {
         let Tracer { n_ids, mut turn, .. } = tracer;
         if turn.repeated.is_some() {
             let has_failed = outcome.is_some_and(|it| Response::from(it) != Response::Accepted);
-            let is_start = self.start(run.n_retries, first_id)?.process == process;
+            let is_start = self.start(run, first_id)?.process == process;
             if has_failed && run.process().map_or(is_start, |before| *before == process) {
                 return Ok(None);
             }
@@ -280,10 +294,8 @@ impl<'a> Interpreter<'a> {
             Stop::Sleep(ms) => {
                 (run.stage, run.wakes_at_ms) = (Stage::Working(process), Some(clock.run_ms + ms));
             }
-            Stop::Returned(_) => *run = JobRun { stage: Stage::Ended, ..JobRun::default() },
-            Stop::AssertionFailed(title) => {
-                *run = JobRun { stage: Stage::Failed(title), ..JobRun::default() };
-            }
+            Stop::Returned(_) => run.reset(Stage::Ended, 0),
+            Stop::AssertionFailed(title) => run.reset(Stage::Failed(title), 0),
             Stop::Threw(_) => {
                 self.crash(run);
                 turn.kind = if run.has_ended() { JobTurn::Stops } else { JobTurn::Retries };
@@ -292,20 +304,35 @@ impl<'a> Interpreter<'a> {
         Ok(Some(turn))
     }
 
+    /// Gives the client a new job.
+    pub(crate) fn begin(self, run: &mut JobRun, invocation: &Invocation) -> Result<(), String> {
+        let client = self.client;
+        if run.is_working() {
+            return Err(format!(
+                "{client} is in the middle of its job: add `{client} continue` first"
+            ));
+        }
+        let entry = Some(Arc::new(invocation.resolve(&self.code.model.program)?));
+        let begun = JobRun { entry, n_calls: run.n_calls + 1, ..JobRun::default() };
+        self.next(&begun, Clock::default())?;
+        *run = begun;
+        Ok(())
+    }
+
     /// Starts the job over, or ends it, without its `finally` blocks.
     pub(crate) fn crash(self, run: &mut JobRun) {
         match self.declared.retries {
             true => run.start_over(),
-            false => *run = JobRun { stage: Stage::Ended, ..JobRun::default() },
+            false => run.reset(Stage::Ended, 0),
         }
     }
 
     /// `None` once the job has ended.
     fn standing(self, run: &JobRun, clock: Clock) -> Result<Option<Standing<'a>>, String> {
         let Standing { mut process, mut tracer, .. } = match &run.stage {
-            Stage::Starting => self.start(run.n_retries, 0)?,
+            Stage::Starting => self.start(run, 0)?,
             Stage::Working(process) => {
-                let tracer = self.tracer(run.n_retries, run.n_ids);
+                let tracer = self.tracer(run, run.n_ids);
                 Standing { process: process.clone(), stop: Stop::Clock, tracer }
             }
             Stage::Ended | Stage::Failed(_) => return Ok(None),
@@ -315,9 +342,12 @@ impl<'a> Interpreter<'a> {
     }
 
     /// An attempt before its first step, whose random IDs are numbered from `first_id`.
-    fn start(self, n_retries: u32, first_id: u32) -> Result<Standing<'a>, String> {
-        let (program, mut tracer) = (&self.code.model.program, self.tracer(n_retries, first_id));
-        let mut process = Process::start(program, self.declared.function);
+    fn start(self, run: &JobRun, first_id: u32) -> Result<Standing<'a>, String> {
+        let (program, mut tracer) = (&self.code.model.program, self.tracer(run, first_id));
+        let mut process = match &run.entry {
+            Some(entry) => Process::start_with(program, entry.function, &entry.arguments),
+            None => Process::start(program, self.declared.function),
+        };
         let stop = process.run(program, &mut tracer).map_err(|it| self.code.at(it.span, it))?;
         if !matches!(stop, Stop::Request(_) | Stop::Sleep(_) | Stop::Clock) {
             let problem =
@@ -327,10 +357,10 @@ impl<'a> Interpreter<'a> {
         Ok(Standing { process, stop, tracer })
     }
 
-    fn tracer(self, n_retries: u32, n_ids: u32) -> Tracer<'a> {
+    fn tracer(self, run: &JobRun, n_ids: u32) -> Tracer<'a> {
         let (condition, exit, repeated, passed) = Default::default();
         let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed };
-        Tracer { interpreter: self, n_retries, n_ids, turn }
+        Tracer { interpreter: self, n_calls: run.n_calls, n_retries: run.n_retries, n_ids, turn }
     }
 
     /// The innermost code that the user has written, on the way to a process's next step.
@@ -368,7 +398,8 @@ impl Host for Tracer<'_> {
     /// It is a hash, so that a run can be repeated.
     fn random_id(&mut self) -> Option<Arc<str>> {
         let later = if self.n_ids == 0 { String::new() } else { format!(" {}", self.n_ids) };
-        let text = format!("{} {}{later}", self.n_retries, self.interpreter.client);
+        let call = if self.n_calls == 0 { String::new() } else { format!(" in {}", self.n_calls) };
+        let text = format!("{} {}{later}{call}", self.n_retries, self.interpreter.client);
         self.n_ids += 1;
         Some(format!("r{:06x}", fnv1a_32(text.into_bytes()) >> 8).into())
     }

@@ -410,7 +410,7 @@ impl<D: Driver + 'static> Runner<D> {
                 return Ok((outcome, None, Vec::new()));
             }
             Command::Job(client, command) => {
-                return Ok((self.run_job(client, *command).await?, None, Vec::new()));
+                return Ok((self.run_job(client, command).await?, None, Vec::new()));
             }
             Command::Finish(client) => {
                 let outcome = self.finish(client).await?;

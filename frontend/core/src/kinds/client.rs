@@ -13,7 +13,7 @@ pub fn note(event: &TraceKind) -> Option<String> {
         TraceKind::ClientPaused => "pauses".to_owned(),
         TraceKind::ClientResumed { .. } => "resumes".to_owned(),
         TraceKind::JobMoved { turn, condition, .. } => match (turn, condition) {
-            (JobTurn::Continues, _) => return None,
+            (JobTurn::Begins | JobTurn::Continues, _) => return None,
             (JobTurn::Stops, Some(condition)) => format!("stops: {condition}"),
             (JobTurn::Stops, None) => "gives up".to_owned(),
             (JobTurn::Retries, _) => "starts over".to_owned(),

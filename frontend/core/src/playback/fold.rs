@@ -130,7 +130,7 @@ impl Snapshot {
             TraceKind::JobMoved { turn, state, .. } => {
                 client.job = Some((**state).clone());
                 match turn {
-                    JobTurn::Retries => client.reads.clear(),
+                    JobTurn::Begins | JobTurn::Retries => client.reads.clear(),
                     JobTurn::Crashes => {
                         (client.beliefs, client.reads, client.majority) = Default::default();
                     }

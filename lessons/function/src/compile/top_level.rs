@@ -262,6 +262,11 @@ impl<'a> Compiler<'a> {
             this.body.function.n_slots = parameters.items.len();
             parameters.items.iter().for_each(|parameter| this.hoist(&parameter.pattern, false));
             for (slot, parameter) in parameters.items.iter().enumerate() {
+                let name = parameter.pattern.get_identifier_name();
+                this.body
+                    .function
+                    .parameters
+                    .push(name.map(|it| it.to_string()).unwrap_or_default());
                 this.emit(parameter, Instruction::Load(slot));
                 parameter.initializer.iter().for_each(|default| this.or_default(default));
                 this.bind(&parameter.pattern);

@@ -13,7 +13,7 @@ use protocol::trace::{Iteration, JobInput, JobState, JobTurn, TraceKind};
 
 use super::{Client, Outcome, Reads};
 use crate::ClientCommand;
-use crate::job::{Clock, Interpreter, JobRun, Next, Turn};
+use crate::job::{Clock, Interpreter, Invocation, JobRun, Next, Turn};
 
 /// Everything that decides what a client's job and its watchdogs do next.
 #[derive(PartialEq, Eq, Hash)]
@@ -97,6 +97,23 @@ impl Client {
         Ok(Some(turn))
     }
 
+    pub(crate) fn begin(
+        &mut self,
+        interpreter: Interpreter<'_>,
+        invocation: &Invocation,
+        now_ms: u64,
+    ) -> Result<(), String> {
+        self.replace_job(interpreter, invocation)?;
+        let invocation = Some(invocation.to_string());
+        let state = Box::new(JobState { invocation, ..self.job_state(interpreter) });
+        self.log_event(
+            now_ms,
+            None,
+            TraceKind::JobMoved { turn: JobTurn::Begins, condition: None, state },
+        );
+        Ok(())
+    }
+
     pub(crate) fn crash(&mut self, interpreter: Interpreter<'_>, now_ms: u64) {
         self.lose_memory(interpreter);
         let (turn, state) = (JobTurn::Crashes, Box::new(self.job_state(interpreter)));
@@ -122,6 +139,8 @@ impl Client {
         if turn == JobTurn::Crashes {
             self.lose_memory(interpreter);
             return Some(());
+        } else if let Some(text) = &state.invocation {
+            return self.replace_job(interpreter, &Invocation::parse(text).ok()?).ok();
         }
         let JobInput { run_ms, response } = state.input.as_ref()?;
         let outcome = match (self.next_step(interpreter, *run_ms).ok()?, response) {
@@ -163,6 +182,16 @@ impl Client {
             self.forget_attempt();
         }
         Ok(Some((turn, iteration)))
+    }
+
+    fn replace_job(
+        &mut self,
+        interpreter: Interpreter<'_>,
+        invocation: &Invocation,
+    ) -> Result<(), String> {
+        (interpreter.code.runtime.begin)(interpreter, &mut self.job, invocation)?;
+        self.forget_attempt();
+        Ok(())
     }
 
     fn lose_memory(&mut self, interpreter: Interpreter<'_>) {

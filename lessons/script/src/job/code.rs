@@ -244,14 +244,19 @@ impl Code {
 }
 
 impl Interpreter<'_> {
-    /// The code of the client's functions, apart from one that only passes arguments to another.
+    /// The code of the client's functions, and of those that only a step can begin. A function that only
+    /// passes arguments to another is left out.
     fn functions(self) -> Vec<Span> {
         let program = &self.code.model.program;
         let is_shown = |function: &usize| {
             let has = |site: &Site| program.span_of(*function).has(site.span.start);
             !program.name_of(*function).is_empty() || self.code.sites.iter().any(has)
         };
-        let functions = program.reachable_from(self.declared.function).into_iter();
+        let clients = self.code.model.clients.iter();
+        let declared = Vec::from_iter(clients.flat_map(|it| program.reachable_from(it.function)));
+        let firsts = program.async_functions().filter(|function| !declared.contains(function));
+        let functions =
+            firsts.chain([self.declared.function]).flat_map(|it| program.reachable_from(it));
         functions.filter(is_shown).map(|function| program.span_of(function)).collect()
     }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use protocol::invariant::{Judge, StatedRule};
 
-use super::{Clock, Code, Interpreter, JobRun, Next, Place, Turn, Values, deadlines};
+use super::{Clock, Code, Interpreter, Invocation, JobRun, Next, Place, Turn, Values, deadlines};
 use crate::ClientCommand;
 use crate::client::Outcome;
 
@@ -22,6 +22,7 @@ pub(crate) struct Runtime {
     pub(crate) place: fn(Interpreter<'_>, &JobRun) -> Option<Place>,
     pub(crate) has_reached: fn(Interpreter<'_>, &JobRun, usize) -> bool,
     pub(crate) advance: Advance,
+    pub(crate) begin: fn(Interpreter<'_>, &mut JobRun, &Invocation) -> Result<(), String>,
     pub(crate) deadlines_ms: Deadlines,
     pub(crate) opening_requests: fn(&Code) -> Result<Vec<ClientCommand>, String>,
     pub(crate) longest_ttl_ms: fn(&Code) -> u64,
@@ -33,6 +34,7 @@ pub(super) static RUNTIME: Runtime = Runtime {
     place: |it, run| it.place(run),
     has_reached: |it, run, line| it.has_reached(run, line),
     advance: |it, run, outcome, clock| it.advance(run, outcome, clock),
+    begin: |it, run, invocation| it.begin(run, invocation),
     deadlines_ms: deadlines::deadlines_ms,
     opening_requests: Code::opening_requests,
     longest_ttl_ms: deadlines::longest_ttl_ms,

@@ -233,3 +233,43 @@ fn a_job_that_its_log_does_not_explain_is_lost() {
     }
     assert!(is_lost(&log));
 }
+
+const PAY: &str = r#"async function pay(amount: number, key?: string, waitMs = 0) {
+  if (waitMs > 0) await sleep(waitMs);
+  await stripe.charge(amount, { key: key ?? crypto.randomUUID() });
+}"#;
+
+#[test]
+fn a_step_begins_a_call_with_its_own_arguments() {
+    let text = model("await stripe.charge(1);") + PAY;
+    let steps = "A begin pay key=k1 amount=20; drop reply to A; A continue; expect stripe.charged=20; \
+                 A begin pay amount=5 key=k2 waitMs=2s; A next; expect stripe.charged=20; A continue; \
+                 B continue; expect stripe.charged=26";
+    try_run(&text, steps).unwrap();
+}
+
+#[test]
+fn each_call_makes_new_random_ids() {
+    let text = model("await stripe.charge(1);") + PAY;
+    let call = "A begin pay amount=20; A continue";
+    try_run(&text, &format!("{call}; {call}; expect stripe.charged=40")).unwrap();
+}
+
+#[test]
+fn a_call_that_cannot_begin_says_why() {
+    let text = model("await stripe.charge(1); await stripe.charge(2);") + PAY;
+    for (steps, problem) in [
+        ("A begin", "add a function"),
+        ("A begin refund", "no async function `refund`"),
+        ("A begin pay 20", "should look like amount=20"),
+        ("A begin pay cost=20", "`pay(amount, key, waitMs)` has no `cost`"),
+        ("A begin pay amount=1 amount=2", "given twice"),
+        ("A begin pay amount=2O", "not a safe integer or a duration"),
+        ("A begin pay amount=9007199254740992", "not a safe integer or a duration"),
+        ("A begin pay", "amount"),
+        ("A next; A begin pay amount=1", "in the middle of its job"),
+    ] {
+        let error = try_run(&text, steps).err().unwrap_or_default();
+        assert!(error.contains(problem), "{steps}: {error}");
+    }
+}

@@ -6,7 +6,7 @@ pub use function::Fault as JobFault;
 use protocol::provider::Settlement;
 
 use super::{Script, VariantFilter};
-use crate::job::Code;
+use crate::job::{Code, Invocation};
 
 /// The code that the clients of some variants run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,8 +18,10 @@ pub struct ScriptModel {
 }
 
 /// What a script's step tells a client that has a job.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JobCommand {
+    /// `A begin adjust amount=20`: makes that call the client's job, and takes no step.
+    Begin(Invocation),
     /// `A next`: takes one step.
     Next,
     /// `A continue`, or `A continue to 4`: runs until the job ends, waits for a lock, or has got to

@@ -137,6 +137,7 @@ impl Display for Command {
                 write!(f, "{}{client} {action}", if *start { "start " } else { "" })
             }
             Self::Job(client, command) => match command {
+                JobCommand::Begin(invocation) => write!(f, "{client} begin {invocation}"),
                 JobCommand::Next => write!(f, "{client} next"),
                 JobCommand::Continue(None) => write!(f, "{client} continue"),
                 JobCommand::Continue(Some(index)) => {

@@ -89,6 +89,11 @@ impl<'a> Tokens<'a> {
         Vec::from_iter(self.tokens.iter().map(String::as_str)).join(" ")
     }
 
+    /// Like [`Self::rest`], but consumes them.
+    pub(super) fn take_rest(&mut self) -> String {
+        Vec::from(std::mem::take(&mut self.tokens)).join(" ")
+    }
+
     /// Consumes `keyword`, and what follows it up to `end` or the end of the line. Returns the latter.
     pub(super) fn clause(&mut self, keyword: &str, end: &str) -> Option<String> {
         let start = self.tokens.iter().position(|token| token == keyword)?;

@@ -19,16 +19,21 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) async fn run_job(
         &mut self,
         client: &Label,
-        command: JobCommand,
+        command: &JobCommand,
     ) -> Result<Option<Outcome>, String> {
         self.check_job(client)?;
+        if let JobCommand::Begin(invocation) = command {
+            let now_ms = self.driver.now_ms();
+            let (interpreter, own) = self.job_of(client)?;
+            return own.begin(interpreter, invocation, now_ms).map(|()| None);
+        }
         let (mut last, mut n_retries, mut n_iterations) = (None, 0, 0);
         while n_retries <= RETRIES_MAX && n_iterations <= ITERATIONS_MAX {
             let (now_ms, run_ms) = (self.driver.now_ms(), self.run_ms());
             let (interpreter, own) = self.job_of(client)?;
             let runtime = interpreter.code.runtime;
             let Some(place) = (runtime.place)(interpreter, own.job()) else { break };
-            match command {
+            match *command {
                 JobCommand::Crash => own.crash(interpreter, now_ms),
                 JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
                 JobCommand::Continue(Some(line))
@@ -37,8 +42,8 @@ impl<D: Driver + 'static> Runner<D> {
                     let at = interpreter.code.at(place.span, "");
                     let next = own.next_step(interpreter, run_ms)?;
                     let outcome = self.take_step(client, next).await.map_err(|it| at + &it)?;
-                    if command == JobCommand::CrashAfterNext {
-                        return Box::pin(self.run_job(client, JobCommand::Crash)).await;
+                    if *command == JobCommand::CrashAfterNext {
+                        return Box::pin(self.run_job(client, &JobCommand::Crash)).await;
                     }
                     let times_ms = (self.driver.now_ms(), self.run_ms());
                     let (interpreter, own) = self.job_of(client)?;
@@ -49,7 +54,7 @@ impl<D: Driver + 'static> Runner<D> {
                     last = outcome;
                     n_retries += turn.iter().filter(|it| it.kind == JobTurn::Retries).count();
                     n_iterations += turn.iter().filter(|it| it.repeated.is_some()).count();
-                    if command != JobCommand::Next && !is_waiting {
+                    if *command != JobCommand::Next && !is_waiting {
                         continue;
                     }
                 }

@@ -18,6 +18,7 @@ pub(super) fn step_title(command: &Command) -> String {
             format!("{client} starts a watchdog for {lease}")
         }
         Command::Client { client, action, .. } => format!("{client} {}", verb_phrase(action)),
+        Command::Job(client, JobCommand::Begin(_)) => format!("{client} begins a job"),
         Command::Job(client, JobCommand::Next) => format!("{client} runs its next line"),
         Command::Job(client, JobCommand::Continue(_)) => format!("{client} continues its job"),
         Command::Job(client, JobCommand::SlowPayment(_)) => format!("{client}'s payment is slow"),

@@ -58,6 +58,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
             )
         }
         TraceKind::JobMoved { turn, condition, .. } => match (turn, condition) {
+            (JobTurn::Begins, _) => format!("Client {name} begins a job."),
             (JobTurn::Continues, _) => format!("Client {name} has run a line of its job."),
             (JobTurn::Stops, Some(condition)) => {
                 format!("Client {name} stops its job, because `{}`.", literal(condition))

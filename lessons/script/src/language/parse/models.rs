@@ -8,7 +8,7 @@ use protocol::invariant::RULES_MAX;
 use strum::VariantArray as _;
 
 use super::Parsed;
-use crate::job::Code;
+use crate::job::{Code, Invocation};
 use crate::language::blocks::END;
 use crate::language::tokens::Tokens;
 use crate::{JobCommand, JobFault, Script, ScriptError, ScriptModel, VariantFilter, compiler};
@@ -122,8 +122,12 @@ pub(super) fn parse_faults(script: &mut Script, tokens: &mut Tokens<'_>) -> Pars
     Ok(())
 }
 
-/// Parses what follows a client's name, if it is `next` or `continue`.
+/// Parses what follows a client's name, if it is `begin`, `next` or `continue`.
 pub(super) fn parse_job_command(tokens: &mut Tokens<'_>) -> Parsed<Option<JobCommand>> {
+    if tokens.take("begin") {
+        let invocation = Invocation::parse(&tokens.take_rest()).map_err(|it| tokens.error(it))?;
+        return Ok(Some(JobCommand::Begin(invocation)));
+    }
     if tokens.take_all(&["continue", "to"]) {
         let word = tokens.next("the number of a line in the model: A continue to 3")?;
         let index = word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));

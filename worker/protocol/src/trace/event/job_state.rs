@@ -14,6 +14,9 @@ pub struct JobState {
     /// logs from earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<Label>,
+    /// The function that a new job calls, with its arguments, as in `adjust amount=20`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invocation: Option<String>,
     /// How often the job has started over.
     pub n_retries: u32,
     /// When the current `sleep` ends, in ms of held time since the run began.
@@ -64,6 +67,8 @@ pub enum Iteration {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum JobTurn {
+    /// The client has a new job, and stands before its first step.
+    Begins,
     /// It goes on, or ends after its last line.
     Continues,
     /// It returns early or gives up, so only its `finally` blocks are left.
@@ -89,9 +94,13 @@ mod tests {
         "input":{"run_ms":30000,"response":"{\"outcome\":\"released\"}"},
         "assertions":[["In stock",true]]}}"#;
 
+    /// A new job, as 0.4.0 stores it.
+    const STORED_BEGINNING: &str = r#"{"kind":"job_moved","turn":"begins","condition":null,"state":{
+        "line":7,"call":"acquire","invocation":"adjust amount=-5","n_retries":0,"wakes_at_ms":null}}"#;
+
     #[test]
     fn a_stored_move_opens_whole() {
-        for text in [STORED, STORED_WITH_INPUT] {
+        for text in [STORED, STORED_WITH_INPUT, STORED_BEGINNING] {
             let event: TraceKind = serde_json::from_str(text).unwrap();
             let stored: serde_json::Value = serde_json::from_str(text).unwrap();
             assert_eq!(serde_json::to_value(&event).unwrap(), stored);
