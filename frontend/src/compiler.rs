@@ -7,7 +7,7 @@ use script::compiler::{install, is_installed};
 use script::{Script, ScriptError, needs_compiler};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::chunks::{LoadError, Render, load, when_loaded};
+use crate::chunks::{Render, load, when_loaded};
 
 thread_local! {
     static INSTALLED: ArcTrigger = ArcTrigger::new();
@@ -54,12 +54,6 @@ pub(crate) fn parse_tracked(text: &str) -> Result<Script, ScriptError> {
 }
 
 /// Makes a lesson's compiled models known. `json` is [`Lesson::models`](lessons::lesson::Lesson::models).
-pub(crate) async fn preload(json: &str) -> Result<(), String> {
-    let read: Result<_, LoadError> =
-        load!(panels, read_models => fn(&str) -> Result<(), String>).await;
-    read.map_err(|_| "Part of this page failed to load. Check your connection.".to_owned())?(json)
-}
-
-fn read_models(json: &str) -> Result<(), String> {
+pub(crate) fn preload(json: &str) -> Result<(), String> {
     protocol::json::from_str(json).map(script::compiler::preload).map_err(|error| error.to_string())
 }

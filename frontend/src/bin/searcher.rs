@@ -57,6 +57,7 @@ fn search<M: Replayable>(scope: &DedicatedWorkerGlobalScope, model: M, invariant
 }
 
 fn search_jobs(scope: &DedicatedWorkerGlobalScope, request: &script::search::Request) {
+    script::compiler::install_converter();
     script::compiler::preload(request.models.clone());
     let script = script::parse(&request.script).map_err(|error| error.to_string());
     let script = script.as_ref().map_err(String::clone);

@@ -28,7 +28,7 @@ pub(crate) async fn load(slug: String) -> Result<Lesson, String> {
 pub(crate) async fn parse(text: &str) -> Result<Lesson, ApiError> {
     let lesson: Lesson = protocol::json::from_str(text).map_err(api::malformed)?;
     if let Some(models) = &lesson.models {
-        compiler::preload(models).await.map_err(api::malformed)?;
+        compiler::preload(models).map_err(api::malformed)?;
     }
     Ok(lesson)
 }

@@ -186,7 +186,7 @@ pub(crate) fn nonce_of(client: &Label) -> Label {
 }
 
 /// The time between a watchdog's renewals.
-pub(crate) fn renewal_period_ms(ttl_ms: u64) -> u64 {
+pub fn renewal_period_ms(ttl_ms: u64) -> u64 {
     ttl_ms.div_ceil(3)
 }
 

@@ -1,22 +1,23 @@
 //! Where the parser of scripts gets a compiled model from.
 //!
-//! The TypeScript parser is a fifth of a page's download, so a page has it only after [`install`]. A
-//! lesson's page gets its models through [`preload`] instead, compiled at build time. Outside a browser,
-//! the compiler is always there.
+//! The TypeScript parser is a fifth of a page's download, so a page has it only after [`install`]. Other
+//! pages get their models through [`preload`], compiled at build time. Outside a browser, the
+//! compiler is always there.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use function::{Error, Model};
 use serde::{Deserialize, Serialize};
 
-use crate::{Readers, Script};
+use crate::{Script, ScriptError, convert_job_lines};
 
 type Compile = fn(&str) -> Result<Model, Vec<Error>>;
+type Convert = fn(&mut Script) -> Result<(), ScriptError>;
 
 pub(crate) const MISSING: &str = "the compiler for models has not loaded: reload the page";
 
-/// Set by [`install`] and [`preload`], so that a page has the code that takes a model only after those.
-static READERS: OnceLock<Readers> = OnceLock::new();
+/// Set at run time, so that only a page that asks for it downloads the code.
+static CONVERTER: OnceLock<Convert> = OnceLock::new();
 static COMPILER: OnceLock<Compile> = OnceLock::new();
 static PRELOADED: Mutex<Vec<Compiled>> = Mutex::new(Vec::new());
 
@@ -27,10 +28,22 @@ pub struct Compiled {
     model: Arc<Model>,
 }
 
+impl Compiled {
+    /// The TypeScript.
+    pub fn source(&self) -> &str {
+        &self.source
+    }
+}
+
 /// Lets [`parse()`](crate::parse) compile any model.
 pub fn install() {
-    READERS.get_or_init(Readers::new);
+    install_converter();
     COMPILER.get_or_init(|| function::compile);
+}
+
+/// Lets [`parse()`](crate::parse) print `job` lines as a model, which must be preloaded.
+pub fn install_converter() {
+    CONVERTER.get_or_init(|| convert_job_lines);
 }
 
 /// Whether [`parse()`](crate::parse) can compile any model.
@@ -42,7 +55,6 @@ pub fn is_installed() -> bool {
 
 /// Lets [`parse()`](crate::parse) take these models without a compiler.
 pub fn preload(models: Vec<Compiled>) {
-    READERS.get_or_init(Readers::new);
     let mut all = PRELOADED.lock().unwrap_or_else(PoisonError::into_inner);
     for model in models {
         if all.iter().all(|other| other.source != model.source) {
@@ -51,11 +63,11 @@ pub fn preload(models: Vec<Compiled>) {
     }
 }
 
-/// `None` in a page that has neither the compiler nor any compiled model.
-pub(crate) fn readers() -> Option<&'static Readers> {
+/// Gives a script's `job` lines their model, if the page can.
+pub(crate) fn convert(script: &mut Script) -> Result<(), ScriptError> {
     #[cfg(not(target_family = "wasm"))]
     install();
-    READERS.get()
+    CONVERTER.get().map_or(Ok(()), |convert| convert(script))
 }
 
 /// `None` if that takes a compiler, and there is none.

@@ -2,7 +2,7 @@
 //!
 //! A job is one call of the function, with the attempts that follow an uncaught error or a crash. This
 //! module has no clock and does no I/O, so its caller decides when each client runs.
-//! [`Interpreter::next`] says what a client does next, and [`Interpreter::advance`] takes the result.
+//! [`Interpreter::next`] says what a client does next, and `advance` takes the result.
 //!
 //! Invariant: the code after a response runs as soon as that arrives. A client therefore always stands
 //! before a request, before a look at its clock or in a sleep, and a pause falls between a check and
@@ -15,7 +15,6 @@ mod invocation;
 mod requests;
 mod responses;
 mod rules;
-mod runtime;
 #[cfg(test)]
 mod tests;
 
@@ -231,7 +230,7 @@ impl<'a> Interpreter<'a> {
     /// ended.
     pub fn logged_place(self, latest: Option<&JobState>) -> Option<(usize, String)> {
         match latest {
-            None => (self.code.runtime.place)(self, &JobRun::default())
+            None => self.place(&JobRun::default())
                 .map(|it| (it.line, it.call.to_owned())),
             Some(JobState { line, call: Some(call), .. }) => Some((*line, call.to_string())),
             // An earlier release logged only the line.

@@ -35,7 +35,7 @@ pub use job::{JobCommand, JobFault, ScriptModel};
 pub use normalize::lines;
 pub use object_command::ObjectCommand;
 pub use parse::job_lines::{Job, JobAction, JobCondition, JobLine, JobRequest, OnFailure};
-pub(crate) use parse::models::Readers;
+pub(crate) use parse::job_lines::convert as convert_job_lines;
 pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
 pub use rule::rule_formula;

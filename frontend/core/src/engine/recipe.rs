@@ -1,6 +1,6 @@
 //! The recipes that the sandbox links, and their guarantees.
 
-use crate::engine::program::{Line, Program};
+use crate::engine::running::Guard;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(test, derive(strum::VariantArray))]
@@ -22,7 +22,7 @@ impl Recipe {
     }
 }
 
-/// The advice for a program in which no pause can lose a write.
+/// The advice for a design in which no pause can lose a write.
 pub(crate) struct Guarantee {
     /// Why it works, and on what condition.
     pub advice: &'static str,
@@ -30,28 +30,25 @@ pub(crate) struct Guarantee {
 }
 
 impl Guarantee {
-    /// `None` if the program relies on its lock alone.
-    pub(crate) fn of(program: &Program) -> Option<Self> {
-        if program.position(Line::Add).is_some() {
-            Some(Self {
+    /// `None` if the design relies on its lock alone.
+    pub(crate) fn of(guard: Guard) -> Option<Self> {
+        Some(match guard {
+            Guard::Lock | Guard::Watchdog | Guard::Check => return None,
+            Guard::OneObject => Self {
                 advice: "The object adds each amount in one step, so no read goes stale. One SQL \
                          statement that adds the amount does the same.",
                 recipe: Recipe::OneObject,
-            })
-        } else if program.sends_version() {
-            Some(Self {
+            },
+            Guard::CompareAndSwap => Self {
                 advice: "Compare-and-swap doesn't depend on the lock, and for one row it is the \
                          smallest change.",
                 recipe: Recipe::CompareAndSwap,
-            })
-        } else if program.sends_token() && program.position(Line::Claim).is_some() {
-            Some(Self {
+            },
+            Guard::Fencing => Self {
                 advice: "The fence stops every write that would erase a newer holder's update, \
                          provided that no token is issued twice.",
                 recipe: Recipe::FencedRedisLock,
-            })
-        } else {
-            None
-        }
+            },
+        })
     }
 }

@@ -18,6 +18,7 @@ mod deposits;
 mod design;
 mod fault;
 mod findings;
+mod function;
 mod model;
 mod moves;
 pub mod pause;

@@ -52,9 +52,7 @@ impl Client {
         interpreter: Interpreter<'_>,
         run_ms: u64,
     ) -> Result<Next, String> {
-        (interpreter.code.runtime.next)(
-            interpreter,
-            &self.job,
+        interpreter.next(&self.job,
             Clock { run_ms, offset_ms: self.clock_offset_ms },
         )
     }
@@ -167,7 +165,7 @@ impl Client {
     ) -> Result<Option<(Turn, Option<Iteration>)>, String> {
         let (mut run, clock) =
             (self.job.clone(), Clock { run_ms, offset_ms: self.clock_offset_ms });
-        let turn = (interpreter.code.runtime.advance)(interpreter, &mut run, outcome, clock)?;
+        let turn = interpreter.advance(&mut run, outcome, clock)?;
         self.job = run;
         let Some(turn) = turn else { return Ok(None) };
         let iteration = turn.repeated.map(|_| match self.job.process() {
@@ -189,7 +187,7 @@ impl Client {
         interpreter: Interpreter<'_>,
         invocation: &Invocation,
     ) -> Result<(), String> {
-        (interpreter.code.runtime.begin)(interpreter, &mut self.job, invocation)?;
+        interpreter.begin(&mut self.job, invocation)?;
         self.forget_attempt();
         Ok(())
     }
@@ -207,7 +205,7 @@ impl Client {
     }
 
     fn job_state(&self, interpreter: Interpreter<'_>) -> JobState {
-        let place = (interpreter.code.runtime.place)(interpreter, &self.job);
+        let place = interpreter.place(&self.job);
         JobState {
             line: place.as_ref().map_or(interpreter.code.source.lines().count(), |it| it.line),
             call: place.and_then(|it| it.call.try_into().ok()),

@@ -8,7 +8,6 @@ use function::{Error, Model, Site, SiteKind, Span};
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::StatedRule;
 
-use super::runtime::{RUNTIME, Runtime};
 use super::{Interpreter, JobRun, rules};
 
 /// The code that a variant's clients run.
@@ -21,7 +20,6 @@ pub struct Code {
     pub nodes: Vec<NodeId>,
     /// The model's rules, and then its assertions, as the log states them.
     pub(crate) rules: Vec<StatedRule>,
-    pub(crate) runtime: &'static Runtime,
     clients: Vec<Label>,
     sites: Vec<Site>,
     /// The offset at which each line of the source starts.
@@ -128,7 +126,6 @@ impl Code {
             model,
             nodes,
             rules,
-            runtime: &RUNTIME,
             clients,
             sites,
             line_starts,
@@ -146,7 +143,7 @@ impl Code {
     /// Why a client can't take its first step, if one can't. The message starts with its line.
     pub(crate) fn problem_at_start(&self) -> Option<String> {
         let first_step =
-            |it: Interpreter<'_>| (self.runtime.next)(it, &JobRun::default(), Default::default());
+            |it: Interpreter<'_>| it.next(&JobRun::default(), Default::default());
         self.interpreters().find_map(|it| first_step(it).err())
     }
 
@@ -218,7 +215,7 @@ impl Code {
 
     /// The longest TTL that a function can ask for, or 0 if none takes a lock.
     pub fn longest_ttl_ms(&self) -> u64 {
-        (self.runtime.longest_ttl_ms)(self)
+        super::deadlines::longest_ttl_ms(self)
     }
 
     /// A problem, after the number of its line in the script.

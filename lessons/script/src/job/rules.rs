@@ -44,7 +44,7 @@ impl Script {
 
     /// What a reader of the log needs to judge the rules of the model of `variant`.
     pub fn judge(&self, variant: &str) -> Option<Arc<dyn Judge>> {
-        self.code(variant).map(|code| (code.runtime.judge)(code.clone()))
+        self.code(variant).map(|code| code.clone() as _)
     }
 }
 

@@ -46,7 +46,7 @@ impl Script {
         if let Some(client) = self.declarations.clients.first() {
             let line =
                 |action| Line::of(Command::Client { client: client.clone(), action, start: false });
-            before.extend((code.runtime.opening_requests)(code)?.into_iter().map(line));
+            before.extend(code.opening_requests()?.into_iter().map(line));
         }
         Ok([before, self.setup.clone(), after].concat())
     }

@@ -6,7 +6,7 @@
 mod client_commands;
 pub(super) mod job_lines;
 mod lookup;
-pub(super) mod models;
+mod models;
 mod name_errors;
 mod names;
 mod network;
@@ -51,13 +51,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
             Block::Model { heading, source, is_closed } => {
                 let mut tokens = Tokens::new(number, heading.unwrap_or_default())?;
                 let only = parse_variant_filter(&script, &mut tokens)?;
-                let readers = compiler::readers().ok_or_else(|| tokens.error(compiler::MISSING))?;
-                (readers.model)(
-                    &mut script,
-                    only,
-                    (&source, is_closed),
-                    heading.map_or(0, |_| number),
-                )?;
+                models::add(&mut script, only, (&source, is_closed), heading.map_or(0, |_| number))?;
                 continue;
             }
         };
@@ -73,7 +67,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
         }
     }
     job_lines::check_jobs(&script)?;
-    compiler::readers().map_or(Ok(()), |readers| (readers.job_lines)(&mut script))?;
+    compiler::convert(&mut script)?;
     Ok(script)
 }
 

@@ -13,7 +13,7 @@ use protocol::trace::{Iteration, JobState, JobTurn, ObjectRecord, TraceEvent, Tr
 use super::Runner;
 use crate::client::Client;
 use crate::driver::Driver;
-use crate::job::{Interpreter, JobRun, stored_values};
+use crate::job::{Interpreter, JobRun, deadlines_ms, stored_values};
 
 impl<D: Driver + 'static> Runner<D> {
     /// Whether the client has begun its job, and not ended it.
@@ -47,7 +47,7 @@ impl<D: Driver + 'static> Runner<D> {
         };
         self.script.declarations.objects.iter().any(is_processing)
             || self.script.code(&self.variant).is_some_and(|code| {
-                !(code.runtime.deadlines_ms)(clients, &self.script.rules, &values, run_ms)
+                !deadlines_ms(clients, &self.script.rules, &values, run_ms)
                     .is_empty()
             })
     }

@@ -31,13 +31,12 @@ impl<D: Driver + 'static> Runner<D> {
         while n_retries <= RETRIES_MAX && n_iterations <= ITERATIONS_MAX {
             let (now_ms, run_ms) = (self.driver.now_ms(), self.run_ms());
             let (interpreter, own) = self.job_of(client)?;
-            let runtime = interpreter.code.runtime;
-            let Some(place) = (runtime.place)(interpreter, own.job()) else { break };
+            let Some(place) = interpreter.place(own.job()) else { break };
             match *command {
                 JobCommand::Crash => own.crash(interpreter, now_ms),
                 JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
                 JobCommand::Continue(Some(line))
-                    if (runtime.has_reached)(interpreter, own.job(), line) => {}
+                    if interpreter.has_reached(own.job(), line) => {}
                 _ => {
                     let at = interpreter.code.at(place.span, "");
                     let next = own.next_step(interpreter, run_ms)?;

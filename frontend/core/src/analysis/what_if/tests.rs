@@ -10,17 +10,11 @@ use strum::VariantArray as _;
 use super::*;
 use crate::analysis::explain::stake::{featured, stake, standings};
 use crate::engine::recipe::Recipe;
-use crate::engine::running::Run;
 use crate::kinds::rule_info;
-use crate::links::READY_LOCK;
 use crate::testing::test_logs::COURSE;
 
 fn advice_for(script: &Script, variant: &str) -> Option<Advice> {
     block_on(advice(script, variant, async || {}))
-}
-
-fn lost_update() -> Script {
-    Run::simulate(&READY_LOCK.parse().unwrap()).unwrap().script()
 }
 
 fn labels(advice: &Advice) -> Vec<&str> {
@@ -48,7 +42,9 @@ fn a_rule_that_rejects_valid_requests_is_not_offered() {
 
 #[test]
 fn clients_that_send_no_tokens_are_offered_compare_and_swap() {
-    let advice = advice_for(&lost_update(), "").unwrap();
+    let text = STALE_WRITE.replace("+20", "+20 token=none").replace("-5", "-5 token=none");
+    let text = text.replace("=100", "=100 token=none").replace("balance\n", "balance token=none\n");
+    let advice = advice_for(&parse(&text).unwrap(), "").unwrap();
     assert_eq!(labels(&advice), ["Compare-and-swap"]);
     assert_eq!(advice.recipe, Some(Recipe::CompareAndSwap.url()));
     let fixed = simulate(&parse(&advice.offers[0].1.script.to_string()).unwrap()).unwrap();

@@ -9,17 +9,16 @@ mod luck;
 mod schedule;
 mod story;
 
-use protocol::ids::ObjectKind;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceEvent, TraceKind};
 use script::client::Outcome;
 use script::job::Response;
 
 use super::conditions::Conditions;
 use super::model::{Effect, Model, Repeat};
-use super::moves::{Cue, object};
+use super::moves::Cue;
 use super::plan::Fix;
 use super::{Actor, Design, Gap, Guard, Move, Settings};
-use crate::engine::program::{Call, Line, Program, Target};
+use super::function::{Function, Operation};
 use crate::playback::Code;
 pub(super) use damage::Damage;
 use lock::Lock;
@@ -33,7 +32,8 @@ pub(super) const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
 #[derive(Clone, Debug)]
 pub(super) struct Deposits {
     pub guard: Guard,
-    pub program: Program,
+    pub has_keys: bool,
+    pub function: &'static Function,
     clients: [Client; 2],
     pub conditions: Conditions,
     pub balance: i64,
@@ -51,9 +51,10 @@ pub(super) struct Deposits {
     pub(super) stop_reason: Option<StopReason>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Client {
-    pub call: Call,
+    /// The position of its next request in its function, according to the log.
+    pub position: usize,
     pub n_finished: usize,
     read: Option<Read>,
     /// Whether this call's token is no higher than an earlier grant's.
@@ -85,14 +86,14 @@ pub(super) enum StopReason {
 /// What kept a request from taking effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Safeguard {
-    Fence { line: Line, token: u64, highest: u64 },
+    Fence { line: Operation, token: u64, highest: u64 },
     Version,
     LockCheck,
     Key,
 }
 
 impl Safeguard {
-    fn of(event: &TraceKind, line: Line) -> Option<Self> {
+    fn of(event: &TraceKind, line: Operation) -> Option<Self> {
         use TraceKind::*;
         Some(match event {
             WriteRefused { .. } if Code::of(event) == Code::Changed => Self::Version,
@@ -108,40 +109,18 @@ impl Safeguard {
 }
 
 impl Client {
-    fn new(program: &Program, settings: Settings, actor: Actor, n_finished: usize) -> Self {
-        let target = match program.position(Line::Acquire) {
-            Some(_) => Target::new(object(ObjectKind::Resource, "ledger"), "balance")
-                .with_lock(object(ObjectKind::Lease, "lock"), settings.ttl_ms()),
-            None => Target::new(object(ObjectKind::Shard, "ledger"), "balance"),
-        };
-        let key = format!("{}{}", actor.id().to_ascii_lowercase(), n_finished + 1);
-        let call = Call::new(program.clone(), target, actor.id(), settings.amount(actor), &key);
-        Self {
-            call,
-            n_finished,
-            read: None,
-            has_reused_token: false,
-            is_disturbed: false,
-            obstacle: None,
-        }
-    }
-
-    pub(super) fn line(&self) -> Line {
-        self.call.line().expect("a finished call is replaced")
-    }
-
     fn is_at_rest(&self) -> bool {
-        self.call.position() == 0 && !self.is_disturbed
+        self.position == 0 && !self.is_disturbed
     }
 }
 
 impl Deposits {
     pub(super) fn new(guard: Guard, has_keys: bool, settings: Settings, balance: i64) -> Self {
-        let program = guard.program(has_keys);
         Self {
             guard,
-            clients: CLIENTS.map(|actor| Client::new(&program, settings, actor, 0)),
-            program,
+            has_keys,
+            function: Function::of(guard, has_keys),
+            clients: Default::default(),
             conditions: Conditions::default(),
             balance,
             settings,
@@ -161,16 +140,43 @@ impl Deposits {
     }
 
     pub(super) fn with_guard(&self, guard: Guard) -> Design {
-        Design::Deposits { guard, has_keys: self.program.sends_key() }
+        Design::Deposits { guard, has_keys: self.has_keys }
     }
 
     pub(super) fn client(&self, actor: Actor) -> &Client {
         &self.clients[actor.index()]
     }
 
+    /// What the client's next line does.
+    pub(super) fn next_line(&self, actor: Actor) -> Operation {
+        self.function.operations[self.client(actor).position]
+    }
+
+    /// The command that begins the client's next call.
+    fn begin(&self, actor: Actor) -> String {
+        let mut command = format!("{actor} begin adjust n={}", self.settings.amount(actor));
+        if self.design().has_lock() {
+            command += &format!(" ttl={}s", self.settings.ttl_s);
+        }
+        if self.has_keys {
+            let number = self.client(actor).n_finished + 1;
+            command += &format!(" key={}{number}", actor.id().to_ascii_lowercase());
+        }
+        command
+    }
+
+    /// The client's position after the `events` of its step. `None` if its call has returned.
+    fn position_after(&self, actor: Actor, events: &[TraceEvent]) -> Option<usize> {
+        let line = events.iter().rev().find_map(|event| match &event.kind {
+            TraceKind::JobMoved { state, .. } => Some(state.line),
+            _ => None,
+        });
+        line.map_or(Some(self.client(actor).position), |line| self.function.position(line))
+    }
+
     /// Whether the client is in the middle of a call, and not paused.
     pub(super) fn is_working(&self, actor: Actor) -> bool {
-        self.client(actor).call.position() > 0 && !self.conditions.is_halted(actor)
+        self.client(actor).position > 0 && !self.conditions.is_halted(actor)
     }
 
     /// The Durable Objects. A partition cuts a client off from the first.
@@ -206,7 +212,7 @@ impl Deposits {
 
     /// Takes the effect of a client's line.
     fn run_line(&mut self, actor: Actor, effect: Effect<'_>) -> Option<StopReason> {
-        let line = self.client(actor).line();
+        let line = self.next_line(actor);
         self.story.cues.push(Cue::Line(actor, line));
         self.turn = actor.peer();
         self.lock.n_unrenewed += 1;
@@ -221,9 +227,9 @@ impl Deposits {
         if response == Response::Missing && *outcome != Outcome::Silence {
             self.watch_failure(actor, line);
         }
-        self.story.is_release_rejected = (line, response) == (Line::Release, Response::Rejected);
+        self.story.is_release_rejected = (line, response) == (Operation::Release, Response::Rejected);
+        let position = self.position_after(actor, effect.events);
         let client = &mut self.clients[actor.index()];
-        client.call.receive(response);
         self.story.has_timed_out = *outcome == Outcome::Silence;
         match (outcome, line, response) {
             (Outcome::Silence, ..) => {
@@ -233,23 +239,24 @@ impl Deposits {
             (.., Response::Missing) => {
                 (client.obstacle, client.is_disturbed) = (Some(Obstacle::Unavailable), true);
                 // A failed acquire only delays a call that has not begun, and an update matters most.
-                self.story.failed.take_if(|it| it.line == Line::Acquire || line.updates());
+                self.story.failed.take_if(|it| it.line == Operation::Acquire || line.updates());
                 let service = match line {
-                    Line::Acquire | Line::Renew | Line::Release => Actor::Lock,
+                    Operation::Acquire | Operation::Renew | Operation::Release => Actor::Lock,
                     _ => Actor::Ledger,
                 };
                 let down = self.conditions.is_halted(service).then_some(service);
                 self.story.failed.get_or_insert(Failure { client: actor, line, down });
             }
-            (_, Line::Acquire, Response::Rejected) => client.obstacle = Some(Obstacle::LockHeld),
+            (_, Operation::Acquire, Response::Rejected) => client.obstacle = Some(Obstacle::LockHeld),
             (.., Response::Rejected) => client.is_disturbed = true,
-            (_, Line::Release, _) => {}
+            (_, Operation::Release, _) => {}
             _ => client.obstacle = None,
         }
-        if client.call.line().is_some() {
+        if let Some(position) = position {
+            client.position = position;
             return reason;
         }
-        *client = Client::new(&self.program, self.settings, actor, client.n_finished + 1);
+        *client = Client { n_finished: client.n_finished + 1, ..Client::default() };
         self.has_ended_round = self.clients.iter().map(|it| it.n_finished).sum::<usize>() % 2 == 0;
         let is_news = !self.conditions.is_reachable(actor.peer())
             && !std::mem::replace(&mut self.story.has_prompted, true);
@@ -257,7 +264,7 @@ impl Deposits {
     }
 
     /// Takes one event of a line. The log also shows what a lost response would have said.
-    fn observe(&mut self, actor: Actor, line: Line, event: &TraceKind) -> Option<StopReason> {
+    fn observe(&mut self, actor: Actor, line: Operation, event: &TraceKind) -> Option<StopReason> {
         use TraceKind::*;
 
         self.watch_event(actor, event);
@@ -302,7 +309,7 @@ impl Deposits {
     }
 
     fn renew(&mut self, actor: Actor, effect: Effect<'_>) {
-        if effect.outcome.map(Response::from) == Some(Response::Accepted) {
+        if effect.events.iter().any(|event| matches!(event.kind, TraceKind::LeaseRenewed { .. })) {
             self.lock.left_ms = self.settings.ttl_ms();
         } else if self.has_timer_ahead(actor) {
             self.lock.spend(self.lock.timer_ms);
@@ -351,7 +358,7 @@ impl Deposits {
 
     fn note_fault(&mut self, fault: Move) {
         let paused = CLIENTS.into_iter().find(|client| fault == Move::Halt(*client));
-        let gap = paused.map(|actor| Gap { actor, before: self.client(actor).call.position() });
+        let gap = paused.map(|actor| Gap { actor, before: self.client(actor).position });
         if let Some(actor) = paused {
             self.clients[actor.index()].is_disturbed = true;
         }
@@ -385,8 +392,9 @@ impl Model for Deposits {
         let is_up = |actor: Actor| !self.conditions.is_halted(actor);
         match next {
             Move::Run(actor) => actor.is_client() && is_up(actor),
+            // A watchdog runs from the grant to the release.
             Move::Renew(actor) => {
-                self.allows(Move::Run(actor)) && self.client(actor).call.renewal().is_some()
+                self.guard == Guard::Watchdog && actor.is_client() && self.is_working(actor)
             }
             Move::Expire => self.lock.holder.is_some() && is_up(Actor::Lock),
             Move::Wait => self.elapse() == Some(next) && is_up(Actor::Lock),
@@ -407,7 +415,7 @@ impl Model for Deposits {
     }
 
     fn halt_at(&self, Gap { actor, before }: Gap) -> Option<Move> {
-        let is_there = self.client(actor).call.position() == before;
+        let is_there = self.client(actor).position == before;
         is_there.then(|| schedule::due_renewal(self).unwrap_or(Move::Halt(actor)))
     }
 
@@ -415,22 +423,23 @@ impl Model for Deposits {
         schedule::repeat(self, cue)
     }
 
+    fn first_commands(&self) -> Vec<String> {
+        CLIENTS.map(|actor| self.begin(actor)).into()
+    }
+
     fn commands(&self, next: Move) -> Vec<String> {
         let service = self.services()[0].id();
         let partition = |client: Actor| format!("unreachable {service} from={client}");
         match next {
             Move::Run(actor) => {
-                let client = self.client(actor);
                 let loses =
-                    client.line().updates() && self.conditions.has(Move::LoseResponse(actor));
+                    self.next_line(actor).updates() && self.conditions.has(Move::LoseResponse(actor));
                 let fault = loses.then(|| format!("drop reply to {actor}"));
-                fault.into_iter().chain(client.call.request()).collect()
+                fault.into_iter().chain([format!("{actor} next")]).collect()
             }
+            // The function's watchdog fires when its time has passed.
             Move::Renew(actor) => {
-                let timer_ms = self.lock.timer_ms;
-                let wait = (self.has_timer_ahead(actor) && timer_ms > 0)
-                    .then(|| format!("wait {timer_ms}ms"));
-                wait.into_iter().chain(self.client(actor).call.renewal()).collect()
+                vec![format!("wait {}ms", if self.has_timer_ahead(actor) { self.lock.timer_ms } else { 0 })]
             }
             _ if self.elapse() == Some(next) => vec![format!("wait {}s", self.settings.pause_s)],
             Move::LoseStorage if self.design().has_lock() => {
@@ -461,8 +470,13 @@ impl Model for Deposits {
         // In a saved record, the lock can expire after the verdict.
         let mut reason =
             self.stop_reason.filter(|it| done == Move::Expire && *it != StopReason::Stalled);
+        let mut next_call = None;
         match done {
-            Move::Run(actor) => reason = self.run_line(actor, effect),
+            Move::Run(actor) => {
+                let n_finished = self.client(actor).n_finished;
+                reason = self.run_line(actor, effect);
+                next_call = (self.client(actor).n_finished > n_finished).then(|| self.begin(actor));
+            }
             Move::Renew(actor) => self.renew(actor, effect),
             Move::Expire => self.expire(),
             Move::Wait => self.wait(),
@@ -474,7 +488,7 @@ impl Model for Deposits {
             Some(_) => (!self.story.faults.is_empty()).then_some(StopReason::Survived),
             None => self.next().is_none().then_some(StopReason::Stalled),
         });
-        None
+        next_call
     }
 
     fn has_verdict(&self) -> bool {

@@ -1,16 +1,12 @@
-//! Which system runs, and with which fixes. A fix edits the program and the rules.
-
-use std::sync::LazyLock;
+//! Which system runs, and with which fixes. A fix edits the function and the rules.
 
 use protocol::ids::ObjectKind;
 use script::{Script, parse};
-use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
+use strum::{EnumCount, EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
-use super::Actor;
+use super::function::Function;
+use super::{Actor, Settings};
 use super::moves::{object, operator};
-use crate::engine::program::{
-    ACQUIRE, ADD, CLAIM, FENCED_WRITE, Program, READ, RELEASE, RENEW, WRITE,
-};
 use crate::playback::{Playback, Snapshot};
 
 pub(super) const TOTAL: i64 = 200;
@@ -24,7 +20,7 @@ pub enum Design {
 }
 
 /// What is meant to keep two updates apart. Shared links contain the names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumIter, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumCount, EnumIter, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Guard {
     /// A lock with a TTL, as in Redis. The clients ignore the lease's token.
@@ -60,44 +56,21 @@ impl Guard {
         }
     }
 
-    /// Views ask for it all the time, so each job is parsed once.
-    pub(super) fn program(self, has_keys: bool) -> Program {
-        static PROGRAMS: LazyLock<Vec<[Program; 2]>> = LazyLock::new(|| {
-            Guard::iter().map(|guard| ["", " id=me or resend"].map(|key| guard.job(key))).collect()
-        });
-        PROGRAMS[self as usize][usize::from(has_keys)].clone()
-    }
-
-    /// `key` ends the line that updates the balance.
-    fn job(self, key: &str) -> Program {
-        let (write, fenced) = (&format!("{WRITE}{key}"), &format!("{FENCED_WRITE}{key}"));
-        match self {
-            Self::Lock => Program::new(&[ACQUIRE, READ, write, RELEASE]),
-            Self::Watchdog => Program::new(&[&format!("{ACQUIRE} watchdog"), READ, write, RELEASE]),
-            Self::Check => Program::new(&[ACQUIRE, READ, RENEW, write, RELEASE]),
-            Self::Fencing => Program::new(&[ACQUIRE, CLAIM, READ, fenced, RELEASE]),
-            Self::CompareAndSwap => {
-                Program::new(&[ACQUIRE, READ, &format!("{WRITE} if=read{key}"), RELEASE])
-            }
-            Self::OneObject => Program::new(&[&format!("{ADD}{key}")]),
-        }
-    }
-
-    pub(super) fn setup(self, balance: i64) -> String {
+    /// The objects' rules, and the opening balance.
+    fn setup(self, balance: i64) -> String {
         if self == Self::OneObject {
             return format!(
-                "shard ledger\nrules ledger repaired check_map_epoch=off\n\
-                 A apply ledger balance={balance}"
+                "rules ledger repaired check_map_epoch=off\nA apply ledger balance={balance}"
             );
         }
         // A fencing token comes from a counter that restarts after a storage loss, like Redis's `INCR`.
         // Otherwise it only identifies the owner, and like a Redis lock's random value it never repeats.
         let (counter, fence) = match self {
             Self::Fencing => ("notice_lost_storage=off", "rules ledger guard=claimed"),
-            _ => ("", ""),
+            _ => ("notice_lost_storage=on", ""),
         };
         format!(
-            "lease lock\nresource ledger\nrules lock repaired {counter}\n\
+            "rules lock repaired {counter}\n\
              rules ledger repaired guard=none fence_reads=off\n\
              A write ledger balance={balance} token=none\n{fence}"
         )
@@ -133,15 +106,28 @@ impl Design {
 
     /// The setup, and an empty step for the moves. `balance` is the ledger's, or Alice's.
     pub(super) fn script(self, balance: i64) -> Script {
+        parse(&self.text(balance, "")).expect("every design has a valid setup")
+    }
+
+    /// The text of [`Self::script`], with `more` lines after its setup.
+    pub(super) fn text(self, balance: i64, more: &str) -> String {
         let setup = match self {
-            Self::Deposits { guard, .. } => format!("clients A B\n{}", guard.setup(balance)),
+            Self::Deposits { guard, has_keys } => {
+                let source = &Function::of(guard, has_keys).code.source;
+                format!("model\n{source}end model\n{}", guard.setup(balance))
+            }
             Self::Transfers => accounts_setup(balance),
         };
-        let text =
-            format!("title \"{}\"\n{setup}\nstep experiment-program-1 \"The run\"", self.title());
-        let mut script = parse(&text).expect("every design has a valid setup");
-        script.holds_time = self != Self::Transfers;
-        script
+        format!("title \"{}\"\n{setup}\n{more}\nstep experiment-program-1 \"The run\"", self.title())
+    }
+
+    /// What a search checks. It runs the calls that the model declares, and a run goes on after those.
+    pub(super) fn rule(self, balance: i64) -> String {
+        if self == Self::Transfers {
+            return String::new();
+        }
+        let total = balance + Settings::COURSE.amounts.iter().sum::<i64>();
+        format!("rule \"One update from each client lands once\" ledger.balance = {total} at end")
     }
 
     /// An empty log that knows the nodes.

@@ -44,6 +44,10 @@ pub(super) trait Model {
     fn new_node(&self, _next: Move) -> Option<NodeId> {
         None
     }
+    /// What follows the setup, before the first move.
+    fn first_commands(&self) -> Vec<String> {
+        Vec::new()
+    }
     fn commands(&self, next: Move) -> Vec<String>;
     /// Returns a command that the effect has made due.
     fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String>;

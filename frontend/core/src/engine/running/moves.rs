@@ -5,7 +5,7 @@ use std::fmt;
 use protocol::ids::{NodeId, ObjectKind};
 use strum::{EnumIter, IntoEnumIterator as _};
 
-use crate::engine::program::Line;
+use super::function::Operation;
 
 /// A card that has controls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter)]
@@ -168,15 +168,15 @@ impl Move {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gap {
     pub actor: Actor,
-    /// The index of the line below the gap.
+    /// The position of the request below the gap.
     pub before: usize,
 }
 
 /// A move in a form that another design can repeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cue {
-    /// The client runs this line, if its program has it.
-    Line(Actor, Line),
+    /// The client runs this line, if its function has it.
+    Line(Actor, Operation),
     /// This move, where it makes sense, and after any renewal that is due.
     Move(Move),
     /// This move and no other, for a replay in the same design.

@@ -49,6 +49,9 @@ impl<D: Driver + 'static> Run<D> {
             log: record.design.playback(),
             sent: BTreeSet::new(),
         };
+        for command in run.system.model().first_commands() {
+            run.execute(command).await?;
+        }
         run.read_log().await?;
         for next in &record.moves {
             run.perform(*next).await?;
@@ -122,10 +125,11 @@ impl<D: Driver + 'static> Run<D> {
         cause.sentence(log, &snapshot.emphasis.names)
     }
 
-    /// An ordinary script that repeats the run, and asserts each response.
+    /// An ordinary script that repeats the run, and asserts each response. It has the clients' function,
+    /// and a rule for the search.
     pub fn script(&self) -> Script {
         let Record { design, balance, .. } = self.system.record;
-        let mut head = design.script(balance);
+        let mut head = parse(&design.text(balance, &design.rule(balance))).expect("a valid setup");
         head.declarations.clone_from(&self.runner.script().declarations);
         parse(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
     }
@@ -133,7 +137,7 @@ impl<D: Driver + 'static> Run<D> {
     pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
         let (command, report) = command::perform(&mut self.runner, &text).await?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
-        let outcome = report.outcome.filter(|_| matches!(command, Command::Client { .. }));
+        let outcome = report.outcome.filter(|_| matches!(command, Command::Client { .. } | Command::Job(..)));
         self.lines.push(text);
         self.lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
         Ok(outcome)

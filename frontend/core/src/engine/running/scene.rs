@@ -132,10 +132,10 @@ impl Control {
         Self::new(label, Press::Make(fault))
     }
 
-    /// `place` names the gap, as in `before the write`.
-    pub(super) fn at(gap: Gap, place: &str) -> Self {
+    /// The gap is above the listing's `line`. `place` names it, as in `before the write`.
+    pub(super) fn at(gap: Gap, line: usize, place: &str) -> Self {
         let act = Act::toggling(gap.actor.is_client(), false);
-        Self::in_gap(act, &gap.actor.to_string(), gap.before, place, Press::Toggle(gap))
+        Self::in_gap(act, &gap.actor.to_string(), line, place, Press::Toggle(gap))
     }
 }
 

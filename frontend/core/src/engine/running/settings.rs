@@ -1,7 +1,6 @@
 //! The numbers of a run with a lock: the clients' amounts, the TTL and the length of a pause.
 
 use super::Actor;
-use crate::engine::program::{PAUSE_MS, TTL_MS};
 
 /// A longer TTL is a multiple of this.
 const TTL_STEP_S: u64 = 30;
@@ -21,7 +20,7 @@ impl Settings {
     pub const PAUSE_MAX_S: u64 = 150;
 
     pub(super) const COURSE: Self =
-        Self { amounts: [-5, 20], ttl_s: TTL_MS / 1_000, pause_s: PAUSE_MS / 1_000 };
+        Self { amounts: [-5, 20], ttl_s: 30, pause_s: 40 };
 
     pub(super) fn ttl_ms(self) -> u64 {
         self.ttl_s * 1_000

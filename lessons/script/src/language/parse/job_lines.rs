@@ -133,7 +133,7 @@ fn variants_of<'a>(script: &'a Script, only: &VariantFilter) -> impl Iterator<It
 
 /// Gives each variant that has jobs the model that they stand for. A page without the compiler can
 /// still read the script, though not run it.
-pub(super) fn convert(script: &mut Script) -> Parsed<()> {
+pub(crate) fn convert(script: &mut Script) -> Parsed<()> {
     let mut models = Vec::new();
     for variant in script.variant_ids() {
         let Some(first) = script.jobs_of(variant).next() else { continue };

@@ -13,22 +13,8 @@ use crate::language::blocks::END;
 use crate::language::tokens::Tokens;
 use crate::{JobCommand, JobFault, Script, ScriptError, ScriptModel, VariantFilter, compiler};
 
-type AddModel = fn(&mut Script, VariantFilter, (&str, bool), usize) -> Parsed<()>;
-
-/// The two ways in which a script gets a model.
-pub(crate) struct Readers {
-    pub(super) model: AddModel,
-    pub(super) job_lines: fn(&mut Script) -> Parsed<()>,
-}
-
-impl Readers {
-    pub(crate) fn new() -> Self {
-        Self { model: add, job_lines: super::job_lines::convert }
-    }
-}
-
 /// Adds the model that starts after `n_lines` of the script.
-fn add(
+pub(super) fn add(
     script: &mut Script,
     only: VariantFilter,
     (source, is_closed): (&str, bool),

@@ -1,5 +1,7 @@
 //! The lock's holder, and the time that it has left.
 
+use script::client::renewal_period_ms;
+
 use crate::engine::running::Actor;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -24,7 +26,7 @@ impl Lock {
     }
 
     pub(super) fn set_timer(&mut self, ttl_ms: u64) {
-        (self.timer_ms, self.n_unrenewed) = (ttl_ms / 3, 0);
+        (self.timer_ms, self.n_unrenewed) = (renewal_period_ms(ttl_ms), 0);
     }
 
     /// Lets less time pass than the holder has left.

@@ -3,8 +3,8 @@
 use protocol::trace::TraceKind;
 
 use super::Deposits;
-use crate::engine::program::Line;
-use crate::engine::running::Actor;
+use crate::engine::running::function::Operation;
+use crate::engine::running::{Actor, Guard};
 
 /// What kept a run from damage that its design allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ impl Deposits {
 
     /// Takes one event of a client's line, before the rest of the state does.
     pub(super) fn watch_event(&mut self, client: Actor, event: &TraceKind) {
-        let has_tokens = self.program.sends_token();
+        let has_tokens = self.guard == Guard::Fencing;
         let luck = match event {
             TraceKind::ValueRead { .. } => {
                 let n_others = self.n_landed[client.peer().index()];
@@ -69,7 +69,7 @@ impl Deposits {
             TraceKind::ReleaseRepeated { .. } if has_tokens => Some(Luck::MistakenRelease(client)),
             TraceKind::WriteApplied { .. } => {
                 // A token or a version has just shown that this write is safe.
-                let is_checked = has_tokens || self.program.sends_version();
+                let is_checked = has_tokens || self.guard == Guard::CompareAndSwap;
                 let is_unlocked = self.lock.holder != Some(client);
                 self.story.has_passed_fence_unlocked[client.index()] = is_unlocked && has_tokens;
                 (is_unlocked && !is_checked).then_some(Luck::UnlockedWrite(client))
@@ -80,10 +80,10 @@ impl Deposits {
     }
 
     /// Takes a line whose request did not reach its object.
-    pub(super) fn watch_failure(&mut self, client: Actor, line: Line) {
+    pub(super) fn watch_failure(&mut self, client: Actor, line: Operation) {
         // A client that resends its write has only put it off.
-        let is_dropped = line == Line::Write && !self.program.resends();
-        let is_checked = self.program.sends_token() || self.program.sends_version();
+        let is_dropped = line == Operation::Write && !self.has_keys;
+        let is_checked = matches!(self.guard, Guard::Fencing | Guard::CompareAndSwap);
         let read = self.outdated_read(client).filter(|_| is_dropped && !is_checked);
         let n_missed = self.n_missed(client);
         self.remember_luck(read.map(|read| Luck::Outage { client, read, n_missed }));

@@ -1,7 +1,7 @@
 //! Chooses which client runs next.
 
 use super::{Deposits, Obstacle, StopReason};
-use crate::engine::program::Line;
+use crate::engine::running::function::Operation;
 use crate::engine::running::model::{Model as _, Repeat};
 use crate::engine::running::moves::Cue;
 use crate::engine::running::{Actor, Move};
@@ -40,7 +40,7 @@ fn is_ready(system: &Deposits, actor: Actor) -> bool {
     let client = system.client(actor);
     let is_waiting = match client.obstacle {
         Some(Obstacle::LockHeld) => system.lock.holder.is_some(),
-        Some(Obstacle::Unavailable) => client.line() != Line::Release,
+        Some(Obstacle::Unavailable) => system.next_line(actor) != Operation::Release,
         None => false,
     };
     // After the last fault has ended, the calls in progress finish before a new one begins.
@@ -80,9 +80,9 @@ pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
         }
         Cue::Finish => toward_result(system).map_or(Repeat::Skip, Repeat::After),
         Cue::Move(other) | Cue::Exact(other) => Repeat::With(other),
-        Cue::Line(actor, line) => match system.client(actor).line() {
+        Cue::Line(actor, line) => match system.next_line(actor) {
             own if own == line || own.updates() && line.updates() => Repeat::With(Move::Run(actor)),
-            own @ (Line::Claim | Line::Renew) if own < line => Repeat::After(Move::Run(actor)),
+            own @ (Operation::Claim | Operation::Renew) if own < line => Repeat::After(Move::Run(actor)),
             _ => Repeat::Skip,
         },
     }

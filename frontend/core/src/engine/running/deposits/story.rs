@@ -3,7 +3,7 @@
 use strum::IntoEnumIterator as _;
 
 use super::{Deposits, Luck, Safeguard};
-use crate::engine::program::Line;
+use crate::engine::running::function::Operation;
 use crate::engine::running::model::Model as _;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;
@@ -49,7 +49,7 @@ pub(in crate::engine::running) struct Story {
 #[derive(Clone, Copy, Debug)]
 pub(in crate::engine::running) struct Failure {
     pub client: Actor,
-    pub line: Line,
+    pub line: Operation,
     /// The object, if it was down. Otherwise the client was partitioned.
     pub down: Option<Actor>,
 }
@@ -98,13 +98,13 @@ impl Deposits {
 
     /// The index of the line that changes the balance.
     pub(in crate::engine::running) fn update_position(&self) -> usize {
-        self.program.lines.iter().take_while(|line| !line.updates()).count()
+        self.function.operations.iter().take_while(|line| !line.updates()).count()
     }
 
     /// A run in which `fault` strikes at A's write. Every design gets the same schedule.
     pub(in crate::engine::running) fn trial(&self, fault: Fault) -> Plan {
         let call: Vec<_> =
-            self.program.lines.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
+            self.function.operations.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
         let update = self.update_position();
         let [pause, loss, wipe] =
             [Move::Halt(Actor::A), Move::LoseResponse(Actor::A), Move::LoseStorage].map(Cue::Move);

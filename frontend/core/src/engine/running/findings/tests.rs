@@ -1,4 +1,4 @@
-//! Writes the findings, by searching each design's job and replaying each failure in the running system.
+//! Writes the findings, by searching each design's model and replaying each failure in the running system.
 
 use script::search::{self, FAULTS_MAX, Mishap, Search, Status};
 use script::sim_driver::block_on;
@@ -7,29 +7,19 @@ use test_support::sweep;
 
 use super::*;
 use crate::engine::running::deposits::CLIENTS;
+use crate::engine::running::function::Function;
 use crate::engine::running::system::State;
 use crate::engine::running::{Guard, Record, Run};
 use crate::testing::golden;
 
 /// A script in which A charges $5 and B deposits $20.
 fn script_text(design: Design, faults: &[Fault]) -> String {
-    let Design::Deposits { guard, has_keys } = design else { panic!("a transfer has no job") };
-    let (deposit, setup) =
-        (guard.program(has_keys).text().replace("wallet", "ledger"), guard.setup(100));
-    let charge = deposit.replace("+20", "-5").replace("+=20", "+=-5");
     let kinds = faults.iter().map(|fault| match fault {
         Fault::Pause => "pause",
         Fault::LostResponse => "lost-message",
         Fault::LostStorage => "lost-lock",
     });
-    // Like a Redis lock's random value, a token that only identifies the owner never repeats.
-    let is_owner_id = design.has_lock() && guard != Guard::Fencing;
-    let setup = setup + if is_owner_id { "\nrules lock notice_lost_storage=on" } else { "" };
-    format!(
-        "clients A B\n{setup}\nrule \"Each update lands once\" ledger.balance = 115 at end\n\
-         faults {}\njob charge for A\n{charge}\njob deposit for B\n{deposit}\n",
-        Vec::from_iter(kinds).join(" ")
-    )
+    design.text(100, &format!("{}\nfaults {}", design.rule(100), Vec::from_iter(kinds).join(" ")))
 }
 
 /// The moves of a run in which an update is lost, lands twice, or can never land.
@@ -100,7 +90,7 @@ fn questions() -> Vec<(Design, Scope)> {
     let mut all = Vec::new();
     for design in Design::all() {
         let Design::Deposits { guard, has_keys } = design else { continue };
-        let lines = 0..guard.program(has_keys).lines.len();
+        let lines = 0..Function::of(guard, has_keys).operations.len();
         let gaps =
             lines.flat_map(|before| CLIENTS.map(|actor| Scope::PauseIn(Gap { actor, before })));
         all.extend(Fault::iter().map(Scope::Any).chain(gaps).map(|scope| (design, scope)));

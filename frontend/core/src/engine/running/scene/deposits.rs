@@ -4,7 +4,9 @@ mod advice;
 mod damage;
 mod report;
 
-use crate::engine::program::Line;
+use lessons::html::highlight::{JAVASCRIPT, line_html};
+
+use crate::engine::running::function::{Function, Operation};
 use crate::engine::running::deposits::{CLIENTS, Deposits};
 use crate::engine::running::model::Model as _;
 use crate::engine::running::scene::{Control, PromptChoices, Report, SystemView};
@@ -16,10 +18,10 @@ use crate::wording::dollars;
 impl Deposits {
     pub(in crate::engine::running) fn view(&self, system: &System) -> SystemView {
         let card = |actor: &Actor| {
-            system.card(*actor, actor.is_client().then(|| self.client(*actor).line().name()))
+            system.card(*actor, actor.is_client().then(|| self.next_line(*actor).name()))
         };
         let gaps = |actor| {
-            (0..self.program.lines.len()).map(move |before| self.pause_at(Gap { actor, before }))
+            (0..self.function.operations.len()).map(move |before| self.pause_at(Gap { actor, before }))
         };
         SystemView {
             design: self.design(),
@@ -79,37 +81,38 @@ impl Deposits {
 
     /// Names a lock that has outlasted its holder's call.
     fn leftover_lock(&self) -> Option<String> {
-        let holder = self.lock.holder.filter(|it| self.client(*it).call.position() == 0)?;
+        let holder = self.lock.holder.filter(|it| self.client(*it).position == 0)?;
         Some(format!(
             "{holder}'s release didn't free the lock, so no client can acquire it until it expires."
         ))
     }
 
     fn listing(&self) -> Listing {
-        let unfixed = Guard::Lock.program(false);
-        let line = |(index, line): (usize, &Line)| {
-            let code = self.program.code(*line);
-            let is_fix = unfixed.position(*line).is_none() || unfixed.code(*line) != code;
-            let here = CLIENTS.into_iter().filter(|it| self.client(*it).call.position() == index);
+        let unfixed = Function::of(Guard::Lock, false).code.listing();
+        let line = |(_, code): (usize, &str)| stage::Line {
+            html: line_html(code, JAVASCRIPT),
+            change: unfixed.iter().all(|it| words(it.1).ne(words(code))).then_some(Change::Added),
+            ..stage::Line::default()
+        };
+        let mut lines = Vec::from_iter(self.function.code.listing().into_iter().map(line));
+        for position in 0..self.function.operations.len() {
+            let here = CLIENTS.into_iter().filter(|it| self.client(*it).position == position);
             let paused: Vec<_> =
                 here.clone().filter(|it| self.conditions.is_halted(*it)).map(Actor::id).collect();
-            stage::Line {
-                gap_note: (!paused.is_empty())
-                    .then(|| (Tone::Fault, format!("{} paused here", paused.join(" and ")))),
-                change: is_fix.then_some(Change::Added),
-                markers: here.map(|it| Marker::new(it.id(), Some(it.index()))).collect(),
-                ..stage::Line::of_pseudocode(&code)
-            }
-        };
-        let lines = self.program.lines.iter().enumerate().map(line).collect();
+            let line = &mut lines[self.function.listed_at(position)];
+            line.gap_note = (!paused.is_empty())
+                .then(|| (Tone::Fault, format!("{} paused here", paused.join(" and "))));
+            line.markers = here.map(|it| Marker::new(it.id(), Some(it.index()))).collect();
+        }
         Listing {
-            footnote: format!("{}. {}", self.amounts(), self.program.error_handling()),
+            footnote: format!("{}. A call that throws runs again.", self.amounts()),
             ..Listing::new(self.design().title(), lines)
         }
     }
 
     fn pause_at(&self, gap: Gap) -> Control {
-        Control::at(gap, place(self.program.lines[gap.before]))
+        let place = place(self.function.operations[gap.before]);
+        Control::at(gap, self.function.listed_at(gap.before), place)
     }
 
     fn activity(&self) -> Report {
@@ -133,7 +136,7 @@ impl Deposits {
     fn fault_ended_by(&self, repair: Move) -> String {
         match repair {
             Move::Recover(client) if client.is_client() => {
-                format!("{client} is paused {}", place(self.client(client).line()))
+                format!("{client} is paused {}", place(self.next_line(client)))
             }
             Move::Recover(service) => format!("{service} is down"),
             Move::Heal(client) => format!("{client} can't reach {}", self.services()[0]),
@@ -144,7 +147,7 @@ impl Deposits {
     fn during_fault(&self, repair: Move) -> Report {
         let text = match repair {
             Move::Recover(client) if client.is_client() => {
-                match self.client(client).call.position() {
+                match self.client(client).position {
                     _ if self.lock.holder == Some(client) => match self.elapse() {
                         Some(Move::Expire) => "Its lock will expire, so watch the other client.",
                         _ => "Its lock outlasts a pause of this length.",
@@ -185,14 +188,19 @@ impl Deposits {
     }
 }
 
+/// A line that only has other punctuation is no part of a fix.
+fn words(code: &str) -> impl Iterator<Item = &str> {
+    code.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
 /// The gap above a line.
-pub(super) fn place(line: Line) -> &'static str {
+pub(super) fn place(line: Operation) -> &'static str {
     match line {
-        Line::Acquire => "before it locks",
-        Line::Claim => "before it claims",
-        Line::Read => "before it reads",
-        Line::Renew => "before it checks",
-        Line::Write | Line::Add => "before it writes",
-        Line::Release => "before it releases",
+        Operation::Acquire => "before it locks",
+        Operation::Claim => "before it claims",
+        Operation::Read => "before it reads",
+        Operation::Renew => "before it checks",
+        Operation::Write | Operation::Add => "before it writes",
+        Operation::Release => "before it releases",
     }
 }

@@ -25,7 +25,7 @@ const CODE: [(&str, &str); 6] = [
 const STEPS: [&str; 6] = ["begin", "prepare", "collect", "decide", "tell Alice", "tell Bob"];
 
 fn gaps(actor: Actor) -> impl Iterator<Item = Control> {
-    (1..CODE.len()).map(move |before| Control::at(Gap { actor, before }, CODE[before].1))
+    (1..CODE.len()).map(move |before| Control::at(Gap { actor, before }, before, CODE[before].1))
 }
 
 fn listing(next: Line, is_down: bool) -> Listing {

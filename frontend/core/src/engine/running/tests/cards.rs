@@ -63,7 +63,7 @@ fn the_listing_marks_the_gap_where_an_actor_has_stopped() {
         lines.filter_map(|(index, it)| Some((index, it.gap_note?.1))).collect::<Vec<_>>()
     };
     assert_eq!(notes(&in_doubt()), [(4, "crashed here".to_owned())]);
-    assert_eq!(notes(&Page::after("1.lock.100.A.A.halt-A")), [(2, "A paused here".to_owned())]);
+    assert_eq!(notes(&Page::after("1.lock.100.A.A.halt-A")), [(4, "A paused here".to_owned())]);
     assert_eq!(notes(&Page::after("1.lock.100.A.A.halt-A.recover-A")), []);
 }
 

@@ -36,7 +36,7 @@ impl Coverage {
             Design::Deposits { guard, has_keys } => deposits::checks(
                 &page.driver.world(),
                 record,
-                &guard.program(has_keys),
+                &deposits::Spec::of(guard, has_keys),
                 report.tone,
             ),
             Design::Transfers => transfers::checks(&page.driver.world(), record, report.tone),

@@ -6,6 +6,7 @@ use super::Page;
 use crate::diagram::layout::grid::tests::all_rows;
 use crate::diagram::layout::grid::{Entry, Grid, View};
 use crate::engine::recipe::{Guarantee, Recipe};
+use crate::engine::running::function::Function;
 use crate::engine::running::scene::Rating;
 use crate::engine::running::{Actor, Design, Gap, Guard, Move, Player, Press, Record, Run};
 use crate::playback::Tone;
@@ -70,7 +71,7 @@ fn the_verdict_names_the_stale_writer_although_another_lock_expired_later() {
 fn a_pause_before_the_read_is_only_lucky() {
     let mut page = Page::open(Design::LOCK);
     page.click("Pause A before it reads").click("Resume A").says("only by luck");
-    assert_eq!(page.report().rating, Some((1, Rating::Lucky)));
+    assert_eq!(page.report().rating, Some((Function::of(Guard::Lock, false).listed_at(1), Rating::Lucky)));
     page.click("Show the unlucky run").says("A paused, its lease expired");
     page.click("Pause A before it releases").click("Resume A").says("is safe, provided that");
 }
@@ -87,11 +88,11 @@ fn a_replay_stops_where_its_fix_takes_effect() {
 fn a_design_has_a_guarantee_exactly_if_no_gap_does_harm() {
     let harmful: [&[usize]; 6] = [&[1, 2], &[1, 2], &[3], &[], &[], &[]];
     for (guard, expected) in Guard::iter().zip(harmful) {
-        let (design, program) = (Design::Deposits { guard, has_keys: false }, guard.program(false));
-        let gaps = (0..program.lines.len())
+        let design = Design::Deposits { guard, has_keys: false };
+        let gaps = (0..Function::of(guard, false).operations.len())
             .filter(|&before| design.unlucky_moves(Gap { actor: Actor::B, before }).is_some());
         assert_eq!(gaps.collect::<Vec<_>>(), expected, "{guard:?}");
-        assert_eq!(Guarantee::of(&program).is_some(), expected.is_empty(), "{guard:?}");
+        assert_eq!(Guarantee::of(guard).is_some(), expected.is_empty(), "{guard:?}");
     }
 }
 

@@ -39,13 +39,13 @@ impl Deposits {
             [fault] | [Fault::Pause, fault @ Fault::LostStorage] => fault,
             _ => return None,
         };
-        Some(Entry::Cell { guard: self.guard, has_keys: self.program.sends_key(), fault })
+        Some(Entry::Cell { guard: self.guard, has_keys: self.has_keys, fault })
     }
 
     pub(super) fn with_advice(&self, report: Report) -> Report {
         let rating = self
             .only_pause()
-            .map(|gap| (gap.before, self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
+            .map(|gap| (self.function.listed_at(gap.before), self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
         let report = Report { rating, ..report };
         match self.risk() {
             Some(fault) => self.with_warning(report, fault),
@@ -101,7 +101,7 @@ impl Deposits {
     /// The advice is about the fix that took effect last.
     fn with_guarantee(&self, report: Report) -> Report {
         let is_about_keys = matches!(self.story.blocked, Some((_, Safeguard::Key)));
-        let (advice, recipe) = match Guarantee::of(&self.program).filter(|_| !is_about_keys) {
+        let (advice, recipe) = match Guarantee::of(self.guard).filter(|_| !is_about_keys) {
             Some(Guarantee { advice, recipe }) => (advice, recipe),
             None => {
                 let advice = match self.guard {

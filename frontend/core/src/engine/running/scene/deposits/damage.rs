@@ -53,7 +53,7 @@ impl Deposits {
         let report = Report {
             need: Some(Need::Fix(fixes)),
             offers: others.into_iter().map(offer).collect(),
-            rating: self.only_pause().map(|gap| (gap.before, Rating::Harmful)),
+            rating: self.only_pause().map(|gap| (self.function.listed_at(gap.before), Rating::Harmful)),
             entry: self.cell(),
             ..Report::new(Tone::Harm, &headline)
                 .because_of(self.story.cause.clone())
@@ -78,7 +78,7 @@ impl Deposits {
             fix: Some(fix),
             ..self.story()
         };
-        let has_keys = self.program.sends_key();
+        let has_keys = self.has_keys;
         let mut all = Vec::new();
         if is_only_repeat {
             all.push(Offer::new("Resend with an idempotency key", plan(self.guard, true)));

@@ -1,7 +1,7 @@
 //! Says why the clients have stopped.
 
 use super::place;
-use crate::engine::program::Line;
+use crate::engine::running::function::Operation;
 use crate::engine::running::deposits::{CLIENTS, Deposits, Failure, Luck, Safeguard, StopReason};
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;
@@ -43,7 +43,7 @@ impl Deposits {
     fn overtaken(&self, client: Actor, opening_balance: i64) -> Report {
         let (other, balance) = (client.peer(), dollars(self.balance));
         let state = match self.conditions.is_halted(client) {
-            true => format!("is still paused {}", place(self.client(client).line())),
+            true => format!("is still paused {}", place(self.next_line(client))),
             false => format!("still can't reach {}", self.services()[0]),
         };
         let noun = self.settings.noun(other);
@@ -62,7 +62,7 @@ impl Deposits {
                     .because(format!("{client} {state}."))
             }
         };
-        let will_write = (Line::Renew..=Line::Write).contains(&self.client(client).line());
+        let will_write = (Operation::Renew..=Operation::Write).contains(&self.next_line(client));
         let read = self.outdated_read(client).filter(|_| will_write);
         let unlocked_write =
             self.luck().filter(|_| matches!(self.story.luck, Some(Luck::UnlockedWrite(_))));
@@ -134,7 +134,7 @@ impl Deposits {
         };
         let timeout = format!("This response is lost, so {client} only sees a timeout.");
         let is_write =
-            !matches!(safeguard, Safeguard::Key | Safeguard::Fence { line: Line::Claim, .. });
+            !matches!(safeguard, Safeguard::Key | Safeguard::Fence { line: Operation::Claim, .. });
         let averted = self.outdated_read(client).filter(|_| is_write).map(|read| {
             format!(
                 "{client}'s write was based on its read of {}, so it would have erased {}.",
@@ -254,11 +254,11 @@ impl Deposits {
             let text = "The crash or partition ended before a client's call ran into it.";
             return self.story.cues.iter().any(is_outage).then(|| text.to_owned());
         };
-        let request = if line == Line::Renew { "check" } else { line.name() };
+        let request = if line == Operation::Renew { "check" } else { line.name() };
         let when =
             down.map_or("during its partition".to_owned(), |it| format!("while {it} was down"));
         Some(match line {
-            Line::Release => {
+            Operation::Release => {
                 format!("{client}'s release failed {when}, after its update was over.")
             }
             _ => format!("{client}'s {request} failed {when}, so {client} tried again."),
@@ -267,7 +267,7 @@ impl Deposits {
 
     /// `pause` is set if it is the only fault, and its gap is safe.
     fn why_harmless(&self, pause: Option<Gap>) -> Option<String> {
-        let pause = pause.map(|gap| (gap.actor, self.program.lines[gap.before]));
+        let pause = pause.map(|gap| (gap.actor, self.function.operations[gap.before]));
         Some(match (self.story.blocked, pause) {
             (Some((client, Safeguard::Key)), _) => {
                 format!(
@@ -278,7 +278,7 @@ impl Deposits {
                 format!("{client}'s check found its lock gone, so {client} started over.")
             }
             (Some((client, _)), _) => format!("The ledger rejected {client}, which started over."),
-            (_, Some((client, Line::Release))) => format!(
+            (_, Some((client, Operation::Release))) => format!(
                 "Pausing {client} before it releases is safe, provided that a release checks the lock's owner."
             ),
             _ if !self.design().has_lock() => return None,
@@ -306,7 +306,7 @@ impl Deposits {
 
     /// Offers the `plan`, in which a pause in the same gap does harm.
     fn with_unlucky_run(&self, report: Report, Gap { before, .. }: Gap, plan: Plan) -> Report {
-        let place = place(self.program.lines[before]);
+        let place = place(self.function.operations[before]);
         let (label, risk) = match plan.settings.pause_s {
             longer_s if longer_s > self.settings.pause_s => (
                 format!("Show a pause of {longer_s} s"),
@@ -320,6 +320,6 @@ impl Deposits {
             ),
         };
         let offers = vec![Control::new(label, Press::Replay(plan)).primary_if(true)];
-        Report { offers, rating: Some((before, Rating::Lucky)), ..report }.because(risk)
+        Report { offers, rating: Some((self.function.listed_at(before), Rating::Lucky)), ..report }.because(risk)
     }
 }

@@ -6,7 +6,8 @@ use protocol::sim::World;
 use protocol::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
 
 use super::Checks;
-use crate::engine::program::{Line, Program};
+use crate::engine::running::Guard;
+use crate::engine::running::function::Operation;
 use crate::engine::running::moves::object;
 use crate::engine::running::{Actor, Move, Record, Settings};
 use crate::playback::{Code, Tone, is_partition};
@@ -56,7 +57,7 @@ struct Client {
     has_written_unlocked: bool,
     has_mistaken_release: bool,
     /// The lines whose requests failed, and when.
-    failed: Vec<(Line, &'static str)>,
+    failed: Vec<(Operation, &'static str)>,
     /// Each token of its own that the ledger rejected, with the high-water mark.
     rejected_tokens: Vec<(u64, u64)>,
 }
@@ -77,7 +78,7 @@ struct Books<'a> {
     last: Option<(usize, &'a TraceKind)>,
     /// The latest claim's client and token.
     claim: Option<(usize, u64)>,
-    sent: Option<Line>,
+    sent: Option<Operation>,
     has_lost_storage: bool,
     granted: Vec<u64>,
     /// How many deposits had been applied when a fault last began or ended.
@@ -90,8 +91,28 @@ struct Books<'a> {
     expires_at_ms: u64,
 }
 
+/// What a design's clients should do, stated without its function.
+pub(super) struct Spec {
+    guard: Guard,
+    has_keys: bool,
+    lines: &'static [Operation],
+}
+
+impl Spec {
+    pub(super) fn of(guard: Guard, has_keys: bool) -> Self {
+        use Operation::*;
+        let lines: &[_] = match guard {
+            Guard::Check => &[Acquire, Read, Renew, Write, Release],
+            Guard::Fencing => &[Acquire, Claim, Read, Write, Release],
+            Guard::OneObject => &[Add],
+            _ => &[Acquire, Read, Write, Release],
+        };
+        Self { guard, has_keys, lines }
+    }
+}
+
 impl<'a> Books<'a> {
-    fn observe(&mut self, event: &'a TraceEvent, program: &Program) {
+    fn observe(&mut self, event: &'a TraceEvent, spec: &Spec) {
         use TraceKind::*;
         if matches!(event.kind, Crashed { .. })
             || event.kind.faults_in_force().into_iter().flatten().any(is_partition)
@@ -131,7 +152,7 @@ impl<'a> Books<'a> {
         let Some(index) = index else { return };
         let client = &mut self.clients[index];
         client.has_failed_renewal |=
-            self.sent == Some(Line::Renew) && matches!(event.kind, ReplyFailed { .. });
+            self.sent == Some(Operation::Renew) && matches!(event.kind, ReplyFailed { .. });
         match &event.kind {
             ClientPaused => {
                 (client.is_paused, client.has_outlasted_ttl) = (true, false);
@@ -180,9 +201,9 @@ impl<'a> Books<'a> {
                     client.has_written_unlocked = true;
                 }
             }
-            RequestSent { operation, .. } => self.sent = Line::sending(operation),
+            RequestSent { operation, .. } => self.sent = operation.as_str().replace("apply", "add").parse().ok(),
             // The watchdog's renewal is not a line.
-            _ if self.sent == Some(Line::Renew) && program.has_watchdog() => {}
+            _ if self.sent == Some(Operation::Renew) && spec.guard == Guard::Watchdog => {}
             WriteRefused { presented, high_water_mark, .. }
             | ClaimRefused { presented, high_water_mark, .. } => {
                 client.stopped_by = event.kind.tag();
@@ -192,7 +213,7 @@ impl<'a> Books<'a> {
                 client.stopped_by = event.kind.tag()
             }
             ReplyReceived { .. } | ReplyFailed { .. } | ReplyDropped { .. } => {
-                let (line, n_lines) = (program.lines[client.position], program.lines.len());
+                let (line, n_lines) = (spec.lines[client.position], spec.lines.len());
                 let is_success = Code::of(&event.kind).is_success();
                 client.n_acknowledged += usize::from(is_success && line.updates());
                 client.has_timed_out = matches!(event.kind, ReplyDropped { .. });
@@ -200,7 +221,7 @@ impl<'a> Books<'a> {
                 self.has_outage_failed_line |= matches!(event.kind, ReplyFailed { .. });
                 let n_missed =
                     self.applied[client.read_at..].iter().filter(|it| it.0 != index).count();
-                if matches!(event.kind, ReplyFailed { .. }) && line == Line::Write && n_missed > 0 {
+                if matches!(event.kind, ReplyFailed { .. }) && line == Operation::Write && n_missed > 0 {
                     let read = client.read.iter().flatten().map(|it| self.amounts[it.0]).sum();
                     client.saved_by_outage.push((read, n_missed));
                 }
@@ -214,9 +235,9 @@ impl<'a> Books<'a> {
                 }
                 client.position = match line {
                     _ if is_success => (client.position + 1) % n_lines,
-                    Line::Acquire | Line::Release => 0,
-                    Line::Write
-                        if program.resends() && !matches!(event.kind, ReplyReceived { .. }) =>
+                    Operation::Acquire | Operation::Release => 0,
+                    Operation::Write
+                        if spec.has_keys && !matches!(event.kind, ReplyReceived { .. }) =>
                     {
                         client.position
                     }
@@ -237,14 +258,14 @@ impl<'a> Books<'a> {
     }
 }
 
-fn verb(line: Line) -> &'static str {
+fn verb(line: Operation) -> &'static str {
     match line {
-        Line::Acquire => "locks",
-        Line::Claim => "claims",
-        Line::Read => "reads",
-        Line::Renew => "checks",
-        Line::Write | Line::Add => "writes",
-        Line::Release => "releases",
+        Operation::Acquire => "locks",
+        Operation::Claim => "claims",
+        Operation::Read => "reads",
+        Operation::Renew => "checks",
+        Operation::Write | Operation::Add => "writes",
+        Operation::Release => "releases",
     }
 }
 
@@ -257,12 +278,12 @@ fn stored_balance(world: &World) -> i64 {
     }
 }
 
-pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: Tone) -> Checks {
+pub(super) fn checks(world: &World, record: &Record, spec: &Spec, tone: Tone) -> Checks {
     let mut books = Books { amounts: record.settings.amounts, ..Books::default() };
     let (setup, run) =
         world.log().split_at(world.log().iter().position(|it| it.kind.step().is_some()).unwrap());
     setup.iter().for_each(|event| _ = books.clocks.observe(event));
-    run.iter().for_each(|event| books.observe(event, program));
+    run.iter().for_each(|event| books.observe(event, spec));
     let Settings { amounts, ttl_s, pause_s } = record.settings;
     assert!([0, ttl_s * 1_000].contains(&books.ttl_ms), "{record}");
     let worth = |deposits: &[Deposit]| deposits.iter().map(|it| amounts[it.0]).sum::<i64>();
@@ -290,20 +311,20 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
     if balance != expected {
         damage += &format!(": ${balance} instead of ${expected}");
     }
-    let has = |line| program.lines.contains(&line);
+    let has = |line| spec.lines.contains(&line);
     let (has_good_tokens, has_bad_tokens) =
-        (has(Line::Claim) && !books.has_lost_storage, has(Line::Claim) && books.has_lost_storage);
+        (has(Operation::Claim) && !books.has_lost_storage, has(Operation::Claim) && books.has_lost_storage);
     assert!(!has_bad_tokens || tone != Tone::Protection, "{record}");
-    let is_guarded = has_good_tokens || program.sends_version() || !has(Line::Acquire);
+    let is_guarded = has_good_tokens || spec.guard == Guard::CompareAndSwap || !has(Operation::Acquire);
     let has_used_key =
-        program.sends_key() && books.clients.iter().any(|it| it.n_lost_responses > 0);
+        spec.has_keys && books.clients.iter().any(|it| it.n_lost_responses > 0);
     assert!(tone != Tone::Protection || is_guarded || has_used_key, "a lucky run: {record}");
-    let guard = match (has(Line::Acquire), has(Line::Claim)) {
+    let guard = match (has(Operation::Acquire), has(Operation::Claim)) {
         (false, _) => "one object prevents",
         (_, true) => "tokens stop",
         _ => "compare-and-swap stops",
     };
-    let key = if has(Line::Acquire) { "idempotency key" } else { "idempotency key (the ID)" };
+    let key = if has(Operation::Acquire) { "idempotency key" } else { "idempotency key (the ID)" };
     let [a, b] = [0, 1].map(|index| {
         let noun = if amounts[index] < 0 { "debit" } else { "deposit" };
         match books.applied.iter().filter(|it| it.0 == index).count() {
@@ -315,7 +336,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
     let opening = record.balance;
     let own_update =
         format!("${} {}", amounts[0].abs(), if amounts[0] < 0 { "debit" } else { "deposit" });
-    let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
+    let service = if has(Operation::Acquire) { "the lock service" } else { "the ledger" };
     let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
     let is_cut = |name| {
         partitions.into_iter().flatten().any(|it| it.from.as_ref().unwrap().as_str() == name)
@@ -336,7 +357,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
                     is_cut(actor.id()).then(|| format!("{actor} can't reach {service}"))
                 }
                 _ if actor.is_client() => client.is_paused.then(|| {
-                    format!("{actor} is paused before it {}", verb(program.lines[client.position]))
+                    format!("{actor} is paused before it {}", verb(spec.lines[client.position]))
                 }),
                 _ => is_down(actor.id()).then(|| format!("{actor} is down")),
             }
@@ -360,18 +381,18 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
          token is issued twice" if has_good_tokens;
         "{faults}" if true;
         "Pauses are still unsafe" if !is_guarded;
-        "Retries are still unsafe" if !program.sends_key();
-        "Tokens can still repeat" if has(Line::Claim);
-        "The object adds each amount in one step, so no read goes stale" if !has(Line::Acquire);
-        "One SQL statement that adds the amount does the same" if !has(Line::Acquire);
+        "Retries are still unsafe" if !spec.has_keys;
+        "Tokens can still repeat" if has(Operation::Claim);
+        "The object adds each amount in one step, so no read goes stale" if !has(Operation::Acquire);
+        "One SQL statement that adds the amount does the same" if !has(Operation::Acquire);
         "Compare-and-swap doesn't depend on the lock, and for one row it is the smallest change"
-            if program.sends_version();
+            if spec.guard == Guard::CompareAndSwap;
         "Use both fixes: {guard} stale writes, and keys stop duplicates" if has_used_key && is_guarded;
         "If the request itself is lost, the retry must arrive before the lock expires" if has_used_key && !is_guarded;
         "This design survives one pause, one lost message and a lost lock, even together"
-            if program.sends_version() && program.sends_key();
+            if spec.guard == Guard::CompareAndSwap && spec.has_keys;
         "This design survives one pause together with one lost message, and has no lock to lose"
-            if !has(Line::Acquire) && program.sends_key();
+            if !has(Operation::Acquire) && spec.has_keys;
         "From ${opening}, A made {a} and B made {b}" if true;
         "The ledger had nothing to reject in this run, but it would stop a write from an outdated \
          read" if is_guarded;
@@ -380,14 +401,14 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             if books.has_lost_storage && books.clients.iter().any(|it| it.has_expired);
         "No write from an outdated read reached the ledger" if lost.is_empty();
         "But a check only catches a pause that comes before it, and one after it still loses an update"
-            if has(Line::Renew);
+            if has(Operation::Renew);
         "But a long pause between the read and the write still loses an update" if !is_guarded;
-        "But a retry after a lost response can land twice, because it looks like a new request" if !program.sends_key();
+        "But a retry after a lost response can land twice, because it looks like a new request" if !spec.has_keys;
         "But if the storage is lost while a client holds the lock, a second client can get it too"
             if books.has_lost_storage;
         "…the lock service crashed and lost its storage" if has_bad_tokens;
         "A watchdog renews the lock during slow work, but it pauses with its process, and it can't \
-         stop a write" if program.has_watchdog() && !lost.is_empty();
+         stop a write" if spec.guard == Guard::Watchdog && !lost.is_empty();
         "A counter that restarts after a grant can give two clients the same token" if has_bad_tokens;
         "Tokens must be as durable as the data, such as a counter in the ledger's own row" if has_bad_tokens;
         "The lock service is down" if is_down("lock");
@@ -397,16 +418,16 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "Requests to it fail, but its storage survives" if has_outage;
         "Both clients can run, and continue with what they remember" if !is_stopped(0) && !is_stopped(1);
         "Can you make a deposit disappear" if is_intact;
-        "Can you sneak in a stale token" if has(Line::Claim);
+        "Can you sneak in a stale token" if has(Operation::Claim);
         "Pause A just before it writes its {own_update}" if true;
-        "First pause A, so that B gets a newer token" if has(Line::Claim);
+        "First pause A, so that B gets a newer token" if has(Operation::Claim);
     }
     for (index, client) in books.clients.iter().enumerate() {
         let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
         let last = books.last.filter(|last| last.0 == index).map_or("", |last| last.1.tag());
         let is_outdated = books.last.is_some_and(|last| Code::of(last.1) == Code::Changed);
         let is_cause = !lost.is_empty() && books.stale_writer == Some(index);
-        let request = if has(Line::Acquire) { "write" } else { "update" };
+        let request = if has(Operation::Acquire) { "write" } else { "update" };
         let update = if amounts[index] < 0 { "debit" } else { "deposit" };
         let others = |n: usize| {
             let noun = if amounts[1 - index] < 0 { "debit" } else { "deposit" };
@@ -418,7 +439,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         let will_expire = client.paused_at_ms + pause_s * 1_000 >= books.expires_at_ms;
         let read = record.balance + worth(client.read.as_deref().unwrap_or_default());
         let (claimant, highest) = books.claim.unwrap_or_default();
-        let next = verb(program.lines[client.position]);
+        let next = verb(spec.lines[client.position]);
         let loss = Move::LoseResponse([Actor::A, Actor::B][index]);
         let is_armed =
             record.moves.iter().filter(|it| **it == loss).count() > client.n_lost_responses;
@@ -449,7 +470,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
                 if is_outdated_read && last.ends_with("_refused");
             "{name} still remembers ${read}" if is_outdated_read;
             "{name} wrote after losing its lock, and the ledger accepted that because it had seen \
-             no higher token" if client.has_written_unlocked && has(Line::Claim);
+             no higher token" if client.has_written_unlocked && has(Operation::Claim);
             "{name} wrote without the lock, which did no harm only because {other} hadn't \
              written since {name}'s read"
                 if client.has_written_unlocked && lost.is_empty();
@@ -459,15 +480,15 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{name}'s late release is rejected" if last == "release_refused";
             "{name} has finished its call" if client.position == 0;
             "Its {update} had already landed, so the balance stays at ${balance}"
-                if client.n_acknowledged > 0 && books.sent == Some(Line::Release);
+                if client.n_acknowledged > 0 && books.sent == Some(Operation::Release);
             "{name} is still paused before it {next}" if client.is_paused;
             "{name} still can't reach {service}" if is_cut(name);
             "It keeps running, but can't acquire, renew or release a lock"
-                if is_cut(name) && !client.is_paused && has(Line::Acquire);
+                if is_cut(name) && !client.is_paused && has(Operation::Acquire);
             "The ledger rejects {name}'s write" if last == "write_refused";
             "The ledger rejects {name}'s claim" if last == "claim_refused";
             "Nothing told the ledger that this was the same {update}"
-                if !program.sends_key() && twice.iter().any(|it| it.0 == index);
+                if !spec.has_keys && twice.iter().any(|it| it.0 == index);
             "The ledger rejects {name}'s stale write" if last == "write_refused" && !is_outdated;
             "The ledger rejects {name}'s stale claim" if last == "claim_refused";
             "The ledger has already seen {other}'s token {highest}, so {name}'s token {token} is too old"
@@ -510,16 +531,16 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
                 {name}'s token {token}" if has_bad_tokens;);
         }
         for (line, when) in &client.failed {
-            let request = if *line == Line::Renew { "check" } else { line.name() };
+            let request = if *line == Operation::Renew { "check" } else { line.name() };
             allow! { checks;
-                "{name}'s {request} failed {when}, so {name} tried again" if *line != Line::Release;
-                "{name}'s release failed {when}, after its update was over" if *line == Line::Release;
+                "{name}'s {request} failed {when}, so {name} tried again" if *line != Operation::Release;
+                "{name}'s release failed {when}, after its update was over" if *line == Operation::Release;
             }
         }
     }
     if let Some((index, position)) = books.pause {
-        let (name, client, line) = (NAMES[index], &books.clients[index], program.lines[position]);
-        let is_exposed = line == Line::Write || line == Line::Read && !has(Line::Renew);
+        let (name, client, line) = (NAMES[index], &books.clients[index], spec.lines[position]);
+        let is_exposed = line == Operation::Write || line == Operation::Read && !has(Operation::Renew);
         let (next, is_safe) = (verb(line), is_guarded || !is_exposed);
         allow! { checks;
             "{name}'s {pause_s} s pause ended within the {ttl_s} s TTL"
@@ -527,9 +548,9 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "But no TTL outlasts every pause, and a longer one also keeps a crashed client's lock for longer" if !is_guarded;
             "{name} resumed before its lock expired" if !client.has_outlasted_ttl;
             "With other timing, the same pause before it {next} can lose an update" if !is_safe;
-            "Pausing {name} before it {next} is safe" if is_safe && line != Line::Release;
+            "Pausing {name} before it {next} is safe" if is_safe && line != Operation::Release;
             "Pausing {name} before it releases is safe, provided that a release checks the lock's owner"
-                if line == Line::Release;
+                if line == Operation::Release;
         }
     }
     checks

@@ -1,0 +1,96 @@
+//! The function that a design's clients run.
+//!
+//! Each design has a file in `models`. The home page must not load the compiler, so a test compiles them
+//! to `compiled.jsonl`, with a line for each design.
+
+use std::sync::{Arc, OnceLock};
+
+use script::compiler::{Compiled, preload};
+use script::job::Code;
+use strum::{EnumCount as _, EnumString, IntoStaticStr};
+
+use super::Guard;
+
+const COMPILED: &str = include_str!("models/compiled.jsonl");
+
+/// The call that a line awaits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum Operation {
+    Acquire,
+    Claim,
+    Read,
+    Renew,
+    Write,
+    Add,
+    Release,
+}
+
+impl Operation {
+    pub(super) fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Whether it changes the balance.
+    pub(super) fn updates(self) -> bool {
+        matches!(self, Self::Write | Self::Add)
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Function {
+    pub code: Arc<Code>,
+    /// Its requests, in order. A client's position is an index into them.
+    pub operations: Vec<Operation>,
+    /// The index of each request's line in the source.
+    lines: Vec<usize>,
+}
+
+impl Function {
+    /// Views ask for it all the time, so each is read once.
+    pub(super) fn of(guard: Guard, has_keys: bool) -> &'static Self {
+        const N: usize = 2 * Guard::COUNT;
+        static ALL: [OnceLock<Function>; N] = [const { OnceLock::new() }; N];
+        let index = 2 * guard as usize + usize::from(has_keys);
+        ALL[index].get_or_init(|| Self::read(index).expect("a test compiles the models"))
+    }
+
+    fn read(index: usize) -> Option<Self> {
+        let compiled: Compiled = protocol::json::from_str(COMPILED.lines().nth(index)?).ok()?;
+        preload(vec![compiled.clone()]);
+        let script = script::parse(compiled.source()).ok()?;
+        let gaps = script.interpreter("", "A")?.gaps();
+        Some(Self {
+            code: script.code("")?.clone(),
+            operations: gaps.iter().map(|gap| gap.call.parse().ok()).collect::<Option<_>>()?,
+            lines: gaps.iter().map(|gap| gap.line).collect(),
+        })
+    }
+
+    /// The position of the request on the source's line with this index.
+    pub(super) fn position(&self, line: usize) -> Option<usize> {
+        self.lines.iter().position(|own| *own == line)
+    }
+
+    /// The index in the listing of the request at `position`.
+    pub(super) fn listed_at(&self, position: usize) -> usize {
+        self.code.listing().partition_point(|(line, _)| *line < self.lines[position])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::engine::running::Design;
+    use crate::testing::golden;
+
+    #[test]
+    fn the_compiled_models_are_those_of_the_files() {
+        let line = |design: Design| {
+            let file = format!("src/engine/running/models/{}.ts", design.id());
+            let script = script::parse(&std::fs::read_to_string(file).unwrap()).unwrap();
+            serde_json::to_string(&script.compiled_models()[0]).unwrap() + "\n"
+        };
+        let lines = Design::all().filter(|it| *it != Design::Transfers).map(line);
+        golden::assert_current("src/engine/running/models/compiled.jsonl", &lines.collect::<String>());
+    }
+}
