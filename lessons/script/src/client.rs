@@ -18,8 +18,6 @@ mod reads;
 mod restore;
 mod value_names;
 
-use std::collections::BTreeMap;
-
 use function::Process;
 use protocol::fence::FenceReply;
 use protocol::host::{Envelope, Unavailable};
@@ -28,6 +26,7 @@ use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
+use protocol::sorted::SortedMap;
 use protocol::trace::{Code, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
 use protocol::transaction::account::AccountReply;
 
@@ -49,27 +48,27 @@ pub struct Client {
     n_messages: u64,
     lamport: u64,
     local_seq: u64,
-    beliefs: BTreeMap<Name, Belief>,
+    beliefs: SortedMap<Name, Belief>,
     /// The last observed state of each Kubernetes-style lease.
-    elections: BTreeMap<Name, ObservedLease>,
+    elections: SortedMap<Name, ObservedLease>,
     /// The fencing token of each term as leader that the client has not seen end.
-    terms: BTreeMap<Name, FencingToken>,
-    tokens: BTreeMap<Name, FencingToken>,
+    terms: SortedMap<Name, FencingToken>,
+    tokens: SortedMap<Name, FencingToken>,
     last_lease: Option<Name>,
     /// When the client sent the request that won its latest grant of each lease.
-    requested_at_ms: BTreeMap<Name, u64>,
+    requested_at_ms: SortedMap<Name, u64>,
     /// For each object that reported a storage loss: its loss count, and when the report arrived.
-    losses: BTreeMap<NodeId, (u64, u64)>,
+    losses: SortedMap<NodeId, (u64, u64)>,
     /// When the client sent each lease's latest renewal, by its monotonic clock, unless a grant has
     /// followed.
-    failed_renewals_ms: BTreeMap<Name, u64>,
+    failed_renewals_ms: SortedMap<Name, u64>,
     reads: Reads,
     sealed: Sealed,
     paused_since_ms: Option<u64>,
     /// The time at which the run holds the client's clocks. Its events keep real timestamps.
     held_ms: Option<u64>,
     /// The held time at which each open request was sent.
-    held_at_send_ms: BTreeMap<MessageId, u64>,
+    held_at_send_ms: SortedMap<MessageId, u64>,
     /// The client's clock skew.
     clock_offset_ms: i64,
     /// The number of Redlock attempts so far, used to make each lock value unique.
@@ -86,11 +85,11 @@ pub struct Client {
 #[derive(Clone, Debug, Default)]
 pub struct Sealed {
     /// The keys' values.
-    pub state: BTreeMap<String, i64>,
+    pub state: SortedMap<String, i64>,
     /// The `seq` that each client sends next.
-    pub sequences: BTreeMap<String, u64>,
+    pub sequences: SortedMap<String, u64>,
     /// The shard's recent operations, by idempotency key.
-    pub operations: BTreeMap<String, MovedOperation>,
+    pub operations: SortedMap<String, MovedOperation>,
 }
 
 /// A client's local view of a lease that it holds. It may be stale.
@@ -199,19 +198,19 @@ impl Client {
             n_messages: 0,
             lamport: 0,
             local_seq: boot_ms * 1_000,
-            beliefs: BTreeMap::new(),
-            elections: BTreeMap::new(),
-            terms: BTreeMap::new(),
-            tokens: BTreeMap::new(),
+            beliefs: SortedMap::new(),
+            elections: SortedMap::new(),
+            terms: SortedMap::new(),
+            tokens: SortedMap::new(),
             last_lease: None,
-            requested_at_ms: BTreeMap::new(),
-            losses: BTreeMap::new(),
-            failed_renewals_ms: BTreeMap::new(),
+            requested_at_ms: SortedMap::new(),
+            losses: SortedMap::new(),
+            failed_renewals_ms: SortedMap::new(),
             reads: Reads::default(),
             sealed: Sealed::default(),
             paused_since_ms: None,
             held_ms: None,
-            held_at_send_ms: BTreeMap::new(),
+            held_at_send_ms: SortedMap::new(),
             clock_offset_ms: 0,
             n_locks: 0,
             job: JobRun::default(),

@@ -230,8 +230,7 @@ impl<'a> Interpreter<'a> {
     /// ended.
     pub fn logged_place(self, latest: Option<&JobState>) -> Option<(usize, String)> {
         match latest {
-            None => self.place(&JobRun::default())
-                .map(|it| (it.line, it.call.to_owned())),
+            None => self.place(&JobRun::default()).map(|it| (it.line, it.call.to_owned())),
             Some(JobState { line, call: Some(call), .. }) => Some((*line, call.to_string())),
             // An earlier release logged only the line.
             Some(JobState { line, .. }) => {

@@ -48,12 +48,12 @@ pub(crate) mod request;
 mod log;
 mod logging;
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::object::Request;
+use protocol::sorted::SortedMap;
 use protocol::trace::{Code, Marker, TraceEvent, TraceKind};
 
 use crate::answer::answer;
@@ -81,12 +81,12 @@ pub struct Runner<D> {
     script: Script,
     variant: String,
     driver: Rc<D>,
-    clients: BTreeMap<Label, Client>,
+    clients: SortedMap<Label, Client>,
     in_flight: Vec<InFlightRequest>,
     /// The number of requests sent so far, which is also the ID of the latest one.
     n_sent: u64,
     /// When each lease or lock expires, by the driver's clock.
-    expiries_ms: BTreeMap<Name, u64>,
+    expiries_ms: SortedMap<Name, u64>,
     scaler: TtlScaler,
     /// `Some` once a script that holds time has been set up.
     held: Option<HeldTime>,
@@ -122,7 +122,7 @@ impl<D: Driver + 'static> Runner<D> {
             clients: clients.collect(),
             in_flight: Vec::new(),
             n_sent: 0,
-            expiries_ms: BTreeMap::new(),
+            expiries_ms: SortedMap::new(),
             scaler: TtlScaler::new(driver.normal_rtt_ms()),
             held: None,
             watchdogs: Watchdog::of_jobs(&script, variant),
@@ -151,14 +151,14 @@ impl<D: Driver + 'static> Runner<D> {
         let variant = chosen.unwrap_or(script.default_variant()).to_owned();
         let mut runner = Self::new(script, &variant, driver);
         let now_ms = runner.driver.now_ms();
-        for (name, client) in &mut runner.clients {
+        for (name, client) in runner.clients.iter_mut() {
             let job = runner.script.interpreter(&variant, name.as_str());
             match Client::restore(name.clone(), job, now_ms, log) {
                 Some(restored) => *client = restored.with_value_names(&runner.script.declarations),
                 None => runner.has_lost_job = true,
             }
         }
-        let mut offsets_ms = BTreeMap::new();
+        let mut offsets_ms = SortedMap::new();
         for event in log {
             match &event.kind {
                 TraceKind::ClockSet { offset_ms } if event.node.is_client() => {

@@ -1,8 +1,6 @@
 //! Fault injection and other operator controls: rules, crashes, clock skew, network faults and
 //! alarms. Each control is recorded in the event log.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr};
 
@@ -10,6 +8,7 @@ use crate::ids::{Label, NodeId, ObjectKind, OffsetMs};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::object::{self, Operation};
 use crate::rules::{Preset, RuleValue, RulesUpdate};
+use crate::sorted::SortedMap;
 use crate::trace::{CrashPoint, DeliveryMode, Storage};
 use crate::transaction::LEGS_MAX;
 use crate::transaction::message::Message;
@@ -521,7 +520,7 @@ pub enum ControlReply {
     /// The rules were updated.
     RulesSet {
         /// The current rules, by name.
-        rules: BTreeMap<String, RuleValue>,
+        rules: SortedMap<String, RuleValue>,
     },
     /// The object will crash when it reaches the crash point.
     CrashArmed {

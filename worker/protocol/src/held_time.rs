@@ -4,13 +4,13 @@
 //! holds its clients' clocks itself. Both log a marker whose `at_ms` is the held time, the run at
 //! the node `lab`. Every other event keeps its real timestamp, and [`HeldClocks`] converts it.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
 use crate::control::ControlCall;
 use crate::ids::{NodeId, ObjectKind};
+use crate::sorted::SortedMap;
 use crate::trace::TraceEvent;
 
 /// Whether this kind of object can hold its clock. These send no messages, so advancing one of them
@@ -69,7 +69,7 @@ pub struct TimeHeld {
 /// A lab's held clocks, reconstructed from its log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HeldClocks {
-    held_ms: BTreeMap<NodeId, u64>,
+    held_ms: SortedMap<NodeId, u64>,
 }
 
 impl HeldClocks {

@@ -4,13 +4,12 @@
 //! move to an archive table, from which the shell loads the one that an input may need: see
 //! [`Machine::archive_key`](crate::machine::Machine::archive_key).
 
-use std::collections::BTreeMap;
-
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
 use crate::ids::Name;
+use crate::sorted::SortedMap;
 
 /// The maximum number of idempotency keys per object. New keys are then rejected; existing keys
 /// still work.
@@ -18,7 +17,7 @@ pub const IDS_MAX: u64 = 100_000;
 
 /// For each recent idempotency key, the request's fields that its entry in the record omits. They
 /// distinguish a retry from a reused key. Entries from earlier releases have no fingerprint.
-pub type Fingerprints = BTreeMap<String, String>;
+pub type Fingerprints = SortedMap<String, String>;
 
 /// The field that holds an archived entry's fingerprint.
 const FINGERPRINT: &str = "fingerprint";
@@ -120,7 +119,7 @@ impl<T> Default for MapArchive<T> {
 
 impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     /// The archive key to look up, unless the entry is in the record or already loaded.
-    pub(crate) fn missing(&self, recent: &BTreeMap<Name, T>, name: &Name) -> Option<String> {
+    pub(crate) fn missing(&self, recent: &SortedMap<Name, T>, name: &Name) -> Option<String> {
         let is_fetched = self.fetched.as_ref().is_some_and(|(fetched, _)| fetched == name);
         (!is_fetched && !recent.contains_key(name)).then(|| name.to_string())
     }
@@ -131,7 +130,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     }
 
     /// Begins a step by restoring the loaded entry to the record.
-    pub(crate) fn restore_fetched(&self, recent: &mut BTreeMap<Name, T>) {
+    pub(crate) fn restore_fetched(&self, recent: &mut SortedMap<Name, T>) {
         if let Some((name, entry)) = &self.fetched {
             recent.entry(name.clone()).or_insert_with(|| entry.clone());
         }
@@ -141,7 +140,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     /// Entries without an age are never evicted.
     pub(crate) fn evict_excess(
         &mut self,
-        recent: &mut BTreeMap<Name, T>,
+        recent: &mut SortedMap<Name, T>,
         capacity: usize,
         age: impl Fn(&T) -> Option<u64>,
     ) {

@@ -6,10 +6,10 @@
 //!
 //! Checkers see only effects. They do not know which rules are enabled.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::ids::{Label, NodeId};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, ValueNames};
 
 mod accesses;
@@ -54,19 +54,19 @@ pub struct Violation {
 #[derive(Clone, Debug, Default)]
 pub struct Checkers {
     violations: Vec<Violation>,
-    relevant: BTreeSet<Invariant>,
-    leases: BTreeMap<NodeId, Lease>,
+    relevant: SortedSet<Invariant>,
+    leases: SortedMap<NodeId, Lease>,
     /// The highest token that has written each key.
-    write_tokens: BTreeMap<(NodeId, Label), u64>,
+    write_tokens: SortedMap<(NodeId, Label), u64>,
     /// The idempotency keys that each object has applied.
-    applied_ids: BTreeSet<(NodeId, Label)>,
+    applied_ids: SortedSet<(NodeId, Label)>,
     /// Each shard's highest sequence number.
-    numbers: BTreeMap<NodeId, u64>,
+    numbers: SortedMap<NodeId, u64>,
     /// The shards that have written each key, with the latest last.
-    shards_of_key: BTreeMap<Label, Vec<NodeId>>,
+    shards_of_key: SortedMap<Label, Vec<NodeId>>,
     /// The shards that have been opened or sealed under a shard map.
-    mapped: BTreeSet<NodeId>,
-    sealed: BTreeSet<NodeId>,
+    mapped: SortedSet<NodeId>,
+    sealed: SortedSet<NodeId>,
     history: history::History,
     holders: holders::Holders,
     order: order::Order,

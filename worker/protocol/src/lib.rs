@@ -19,13 +19,14 @@
 //!    user's own client from it.
 //! 5. [`api`] has the remaining bodies of the HTTP API.
 //!
-//! [`json`] and [`hash`] are utilities that the other crates share.
+//! [`json`], [`hash`] and [`sorted`] are utilities that the other crates share.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
 pub mod ids;
 pub mod machine;
 pub mod rules;
+pub mod sorted;
 
 pub mod apiserver;
 pub mod fence;

@@ -5,10 +5,11 @@
 //! where its rule applied.
 
 use core::fmt;
-use std::collections::BTreeMap;
 
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
+
+use crate::sorted::SortedMap;
 
 /// A rule's value: a boolean for most rules, or a string for `guard` and `store`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -74,13 +75,13 @@ pub struct RulesUpdate {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
     /// Individual rules to set, by name.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub set: BTreeMap<String, RuleValue>,
+    #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+    pub set: SortedMap<String, RuleValue>,
 }
 
 impl From<Preset> for RulesUpdate {
     fn from(preset: Preset) -> Self {
-        Self { preset: Some(preset), set: BTreeMap::new() }
+        Self { preset: Some(preset), set: SortedMap::new() }
     }
 }
 

@@ -10,14 +10,13 @@
 //! complete an external side effect (A7), because these shards have none; [`crate::host`] records
 //! each incarnation in the event log.
 
-use std::collections::BTreeMap;
-
 use crate::fence::KEYS_MAX;
 use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{Count, Label, ObjectKind, Value};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
+use crate::sorted::SortedMap;
 use crate::trace::{Code, DecidedBy, TraceKind, Verb, decided};
 
 mod record;
@@ -234,9 +233,9 @@ impl ShardCoordinator {
         ShardReply::Sealed {
             map_epoch: self.record.map_epoch,
             seq: self.record.number,
-            state: BTreeMap::new(),
-            sequences: BTreeMap::new(),
-            operations: BTreeMap::new(),
+            state: SortedMap::new(),
+            sequences: SortedMap::new(),
+            operations: SortedMap::new(),
         }
     }
 

@@ -1,9 +1,9 @@
 //! Follows each copy of each message through the log, from its sender to its end.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use protocol::ids::NodeId;
+use protocol::sorted::SortedMap;
 use protocol::trace::{GrantedBy, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::call::infer_request;
@@ -13,7 +13,7 @@ use super::{Code, Snapshot};
 
 /// The copies of the latest message with each ID.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tracker(BTreeMap<MessageId, Vec<Trip>>);
+pub(super) struct Tracker(SortedMap<MessageId, Vec<Trip>>);
 
 impl Tracker {
     /// Applies the event that follows `log`, and returns the copy that it belongs to. `before` is the

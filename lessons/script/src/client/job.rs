@@ -52,9 +52,7 @@ impl Client {
         interpreter: Interpreter<'_>,
         run_ms: u64,
     ) -> Result<Next, String> {
-        interpreter.next(&self.job,
-            Clock { run_ms, offset_ms: self.clock_offset_ms },
-        )
+        interpreter.next(&self.job, Clock { run_ms, offset_ms: self.clock_offset_ms })
     }
 
     /// Makes the job's next request leave its payment processing, if that is a confirmation.

@@ -1,8 +1,7 @@
 //! What a client has read. Two objects can have a key with the same name, so it remembers both.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::{Label, Name, NodeId};
+use protocol::sorted::SortedMap;
 
 use super::Client;
 
@@ -17,9 +16,9 @@ pub(crate) struct KeyRead {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reads {
     /// By resource and key.
-    pub(super) all: BTreeMap<(Name, Label), KeyRead>,
+    pub(super) all: SortedMap<(Name, Label), KeyRead>,
     /// The latest read of each key's name, which a script writes as `A.balance`.
-    pub(super) latest: BTreeMap<Label, KeyRead>,
+    pub(super) latest: SortedMap<Label, KeyRead>,
 }
 
 impl Client {

@@ -121,16 +121,7 @@ impl Code {
         let ends = source.bytes().zip(1..).filter(|(byte, _)| *byte == b'\n');
         let line_starts = [0].into_iter().chain(ends.map(|(_, next)| next)).collect();
         let (source, sites, rules) = (source.to_owned(), model.program.sites(), Vec::new());
-        let code = Self {
-            source,
-            model,
-            nodes,
-            rules,
-            clients,
-            sites,
-            line_starts,
-            lines,
-        };
+        let code = Self { source, model, nodes, rules, clients, sites, line_starts, lines };
         Ok(Self { rules: rules::stated(&code)?, ..code })
     }
 
@@ -142,8 +133,7 @@ impl Code {
 
     /// Why a client can't take its first step, if one can't. The message starts with its line.
     pub(crate) fn problem_at_start(&self) -> Option<String> {
-        let first_step =
-            |it: Interpreter<'_>| it.next(&JobRun::default(), Default::default());
+        let first_step = |it: Interpreter<'_>| it.next(&JobRun::default(), Default::default());
         self.interpreters().find_map(|it| first_step(it).err())
     }
 

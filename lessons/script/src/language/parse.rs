@@ -51,7 +51,12 @@ pub fn parse(text: &str) -> Parsed<Script> {
             Block::Model { heading, source, is_closed } => {
                 let mut tokens = Tokens::new(number, heading.unwrap_or_default())?;
                 let only = parse_variant_filter(&script, &mut tokens)?;
-                models::add(&mut script, only, (&source, is_closed), heading.map_or(0, |_| number))?;
+                models::add(
+                    &mut script,
+                    only,
+                    (&source, is_closed),
+                    heading.map_or(0, |_| number),
+                )?;
                 continue;
             }
         };

@@ -3,11 +3,11 @@
 //! Invariant: held messages are identified from the log alone, so a script, the front end and a
 //! recording all refer to the same message.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use protocol::control::{Control, ControlReply, Delivery, OutboxAction};
 use protocol::ids::{Name, NodeId};
+use protocol::sorted::SortedMap;
 use protocol::trace::{DeliveryMode, MessageId, TraceEvent, TraceKind, Verb};
 
 use super::Runner;
@@ -49,7 +49,7 @@ impl HeldMessage {
 /// Returns the messages that are still held at the end of `log`, oldest first.
 pub fn held_messages<'a>(log: impl IntoIterator<Item = &'a TraceEvent>) -> Vec<HeldMessage> {
     let mut messages: Vec<HeldMessage> = Vec::new();
-    let mut contents: BTreeMap<&MessageId, (&Verb, &str)> = BTreeMap::new();
+    let mut contents: SortedMap<&MessageId, (&Verb, &str)> = SortedMap::new();
     for event in log {
         let from = &event.node;
         match (&event.kind, &event.request) {

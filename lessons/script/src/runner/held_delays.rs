@@ -3,10 +3,9 @@
 //! An object waits out its `delay` fault in real time, and cannot advance the run's other clocks. So
 //! the runner tracks those faults too.
 
-use std::collections::BTreeMap;
-
 use protocol::control::{Fault, FaultAction};
 use protocol::ids::{Label, NodeId};
+use protocol::sorted::SortedMap;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::MessageFault;
@@ -23,7 +22,7 @@ pub(super) struct HeldDelay {
 
 /// Each object's faults, with the uses that their delays have left.
 #[derive(Debug, Default)]
-pub(super) struct ObjectFaults(BTreeMap<NodeId, Vec<Fault>>);
+pub(super) struct ObjectFaults(SortedMap<NodeId, Vec<Fault>>);
 
 impl ObjectFaults {
     /// Takes the next event of a log that is being restored.

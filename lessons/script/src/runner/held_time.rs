@@ -3,11 +3,11 @@
 //! Invariant: latency never decides which side of a skip a request is on. A skip first waits for the
 //! open requests, and it stops wherever a delayed message is due.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use protocol::control::{HeldClocks, HoldTime, can_hold};
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::sorted::SortedMap;
 use protocol::trace::{ObjectRecord, TraceEvent};
 
 use super::Runner;
@@ -22,7 +22,7 @@ pub(super) struct HeldTime {
     pub(super) start_ms: u64,
     pub(super) now_ms: u64,
     /// The time that each held object has confirmed.
-    objects_ms: BTreeMap<NodeId, u64>,
+    objects_ms: SortedMap<NodeId, u64>,
     pub(super) faults: ObjectFaults,
 }
 

@@ -46,10 +46,7 @@ impl<D: Driver + 'static> Runner<D> {
                 if record.next_settlement_ms().is_some())
         };
         self.script.declarations.objects.iter().any(is_processing)
-            || self.script.code(&self.variant).is_some_and(|code| {
-                !deadlines_ms(clients, &self.script.rules, &values, run_ms)
-                    .is_empty()
-            })
+            || !deadlines_ms(clients, &self.script.rules, &values, run_ms).is_empty()
     }
 }
 

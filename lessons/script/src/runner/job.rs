@@ -35,8 +35,7 @@ impl<D: Driver + 'static> Runner<D> {
             match *command {
                 JobCommand::Crash => own.crash(interpreter, now_ms),
                 JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
-                JobCommand::Continue(Some(line))
-                    if interpreter.has_reached(own.job(), line) => {}
+                JobCommand::Continue(Some(line)) if interpreter.has_reached(own.job(), line) => {}
                 _ => {
                     let at = interpreter.code.at(place.span, "");
                     let next = own.next_step(interpreter, run_ms)?;

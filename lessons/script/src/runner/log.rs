@@ -4,23 +4,23 @@
 //! A script can ask for those after every command, so a scan of the log would be quadratic.
 
 use std::cell::{RefCell, RefMut};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
 use protocol::ids::NodeId;
 use protocol::invariant::{Checkers, Invariant, Judge};
+use protocol::sorted::{SortedMap, SortedSet};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 #[derive(Default)]
 pub(super) struct Log {
     events: Vec<TraceEvent>,
     /// The position of each object's latest event that has a record.
-    records: BTreeMap<NodeId, usize>,
+    records: SortedMap<NodeId, usize>,
     /// The shards that are in the middle of a batch.
-    working: BTreeSet<NodeId>,
+    working: SortedSet<NodeId>,
     /// The checkers for each opt-in invariant and for the rest, and how many events they have seen.
-    checkers: RefCell<BTreeMap<Option<Invariant>, (Checkers, usize)>>,
+    checkers: RefCell<SortedMap<Option<Invariant>, (Checkers, usize)>>,
     judge: Option<Arc<dyn Judge>>,
 }
 

@@ -5,12 +5,12 @@
 //!
 //! Invariant: the script changes only after a command has succeeded.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use protocol::control::OutboxAction;
 use protocol::ids::{Label, Name, NodeId};
 use protocol::rules::RulesUpdate;
+use protocol::sorted::SortedSet;
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::Runner;
@@ -229,7 +229,7 @@ impl<D: Driver + 'static> Runner<D> {
         };
         let declared =
             changed.filter(|(object, _)| self.script.declarations.objects.contains(object));
-        declared.collect::<BTreeSet<_>>().into_iter().filter_map(wait).collect()
+        declared.collect::<SortedSet<_>>().into_iter().filter_map(wait).collect()
     }
 }
 

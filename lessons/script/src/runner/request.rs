@@ -3,8 +3,6 @@
 //! Values are evaluated at send time from the client's own state, so a client that read a key
 //! before a pause computes with that stale value.
 
-use std::collections::BTreeMap;
-
 use protocol::fence::{Claim, Read, Write};
 use protocol::ids::{
     Amount, Count, FencingToken, Label, Name, NodeId, ObjectKind, OutOfRange, TimestampMs, TtlMs,
@@ -15,6 +13,7 @@ use protocol::provider::{ConfirmDraft, CountEffects, CreateDraft, ProviderCall, 
 use protocol::rules::RuleValue;
 use protocol::server::Lock;
 use protocol::shard::{Apply, Op, Open, Seal};
+use protocol::sorted::SortedMap;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::account::ResolveHold;
 use protocol::transaction::coordinator::{ResolveLeg, Run};
@@ -29,7 +28,7 @@ pub(crate) const NO_LEASE: &str = "none";
 /// The state needed to build a request for one client.
 pub(crate) struct RequestContext<'a> {
     pub(super) declarations: &'a Declarations,
-    pub(super) clients: &'a BTreeMap<Label, Client>,
+    pub(super) clients: &'a SortedMap<Label, Client>,
     pub(super) client: &'a Client,
     pub(super) log: &'a [TraceEvent],
     /// `None` if an injected fault can affect the request.
@@ -43,7 +42,7 @@ impl<'a> RequestContext<'a> {
     /// The context of a job's request, which depends on no other client. `log` has the setup.
     pub(crate) fn of_job(
         declarations: &'a Declarations,
-        clients: &'a BTreeMap<Label, Client>,
+        clients: &'a SortedMap<Label, Client>,
         client: &'a Client,
         log: &'a [TraceEvent],
     ) -> Self {
@@ -195,9 +194,9 @@ impl<'a> RequestContext<'a> {
             ClientCommand::Open { shard, map_epoch, copy } => {
                 let mut open = Open {
                     map_epoch: count(*map_epoch)?,
-                    state: BTreeMap::new(),
-                    sequences: BTreeMap::new(),
-                    operations: BTreeMap::new(),
+                    state: SortedMap::new(),
+                    sequences: SortedMap::new(),
+                    operations: SortedMap::new(),
                     after_loss: self.client.loss_of(&shard_node(shard)).map(count).transpose()?,
                 };
                 if *copy {

@@ -1,11 +1,10 @@
 //! Each state that a client has reached, with its next request and what each response did to it.
 
-use std::collections::BTreeMap;
-
 use function::Span;
 use indexmap::IndexMap;
 use protocol::provider::Settlement;
 use protocol::sim::Answer;
+use protocol::sorted::SortedMap;
 use protocol::trace::{Code, JobTurn, TraceEvent};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
@@ -152,7 +151,7 @@ impl<'a> Clients<'a> {
         objects: &mut Objects<'_>,
     ) -> Result<Id, String> {
         let client = self.get(state);
-        let clients = BTreeMap::from([(client.name().clone(), client.clone())]);
+        let clients = SortedMap::from([(client.name().clone(), client.clone())]);
         let context =
             RequestContext::of_job(&self.script.declarations, &clients, client, &self.setup);
         let (to, request) = context.request(command)?.ok_or("this command is not a request")?;

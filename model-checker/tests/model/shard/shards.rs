@@ -7,7 +7,6 @@
 //! unless `retries_at_new_shard` is set. It either sends one operation at a time, or numbers its
 //! operations and pipelines them.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use protocol::ids::{Count, Label, Value};
@@ -16,6 +15,7 @@ use protocol::shard::{
     Apply, MovedOperation, Op, Open, Seal, ShardCoordinator, ShardInput, ShardRecord, ShardReply,
     ShardRules,
 };
+use protocol::sorted::SortedMap;
 use protocol::trace::{Code, TraceKind};
 use stateright::{Model, Property};
 
@@ -367,7 +367,7 @@ fn op_id(client: u8, n: u8) -> Label {
     label(&format!("{}.{n}", client_name(client)))
 }
 
-fn operations(applied_seqs: [[u64; 2]; 2]) -> BTreeMap<Label, MovedOperation> {
+fn operations(applied_seqs: [[u64; 2]; 2]) -> SortedMap<Label, MovedOperation> {
     let all = (0..)
         .zip(applied_seqs)
         .flat_map(|(client, ops)| (0..).zip(ops).map(move |(n, seq)| (op_id(client, n), seq)));

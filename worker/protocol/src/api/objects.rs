@@ -1,7 +1,5 @@
 //! Inspecting a Durable Object.
 
-use std::collections::BTreeMap;
-
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -9,6 +7,7 @@ use crate::control::Fault;
 use crate::host::Outgoing;
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::rules::RuleValue;
+use crate::sorted::SortedMap;
 use crate::trace::{DeliveryMode, ObjectRecord};
 
 /// The state of a Durable Object.
@@ -24,10 +23,10 @@ pub struct ObjectInfo {
     /// The object's persisted state.
     pub record: ObjectRecord,
     /// In-flight state that a crash discards. For display only: its fields may change.
-    #[cfg_attr(feature = "schema", schemars(with = "Option<BTreeMap<String, Json>>"))]
+    #[cfg_attr(feature = "schema", schemars(with = "Option<SortedMap<String, Json>>"))]
     pub memory: Json,
     /// The current rules, by name.
-    pub rules: BTreeMap<String, RuleValue>,
+    pub rules: SortedMap<String, RuleValue>,
     /// Starts at 1 and increases with each restart after an injected crash.
     pub incarnation: u64,
     /// Whether the object is down until it is restarted.

@@ -7,8 +7,6 @@
 //! Invariant: the external store is the source of truth. The Durable Object's record holds only the
 //! last values it observed, for the event log.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
@@ -18,6 +16,7 @@ use super::{
 };
 use crate::hash::content_hash;
 use crate::ids::{FencingToken, Label};
+use crate::sorted::SortedMap;
 use crate::trace::{Code, TraceKind, decided};
 
 #[cfg(test)]
@@ -383,7 +382,7 @@ impl FencedResource {
 /// An in-memory simulation of the external table and bucket.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    rows: BTreeMap<(Store, String, String), Stored>,
+    rows: SortedMap<(Store, String, String), Stored>,
 }
 
 impl Memory {

@@ -2,13 +2,12 @@
 //!
 //! Invariant: the record round-trips through its SQL rows unchanged.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use super::{Column, Columns, FirstWrite};
 use crate::idempotency::StoredResult;
 use crate::ids::{FencingToken, Label};
+use crate::sorted::SortedMap;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},
@@ -71,9 +70,9 @@ impl StoredResult for RememberedWrite {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FenceRecord {
     /// The fences, by scope: `lease/orders` or `key/balance`.
-    pub marks: BTreeMap<String, Mark>,
+    pub marks: SortedMap<String, Mark>,
     /// The stored values, by key.
-    pub values: BTreeMap<String, Stored>,
+    pub values: SortedMap<String, Stored>,
     /// The most recent writes with an idempotency key, oldest first.
     pub writes: Vec<RememberedWrite>,
     /// The number of storage losses detected.

@@ -3,13 +3,13 @@
 //! The row models a row of a SQL table. It has no version, so equal rows are equal states.
 
 use core::fmt;
-use std::collections::BTreeMap;
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::ids::{FencingToken, Label, Name, Value};
 use crate::invariant::Comparison;
+use crate::sorted::SortedMap;
 
 mod execute;
 #[cfg(test)]
@@ -82,7 +82,7 @@ impl Column {
 }
 
 /// A row's values, by column name.
-pub type Columns = BTreeMap<Label, Column>;
+pub type Columns = SortedMap<Label, Column>;
 
 /// A row for display: `attempts = 1, status = "paid"`.
 pub fn row_text(row: Option<&Columns>) -> String {
@@ -127,8 +127,8 @@ pub enum Change {
     Set(Columns),
     /// Adds to numeric columns. A null column stays null.
     Add(
-        #[cfg_attr(feature = "schema", schemars(with = "BTreeMap<Label, Value>"))]
-        BTreeMap<Label, i64>,
+        #[cfg_attr(feature = "schema", schemars(with = "SortedMap<Label, Value>"))]
+        SortedMap<Label, i64>,
     ),
     /// Creates the row, with at most 16 columns.
     Insert(Columns),

@@ -1,11 +1,10 @@
-use std::collections::BTreeMap;
-
 use super::*;
 use crate::control::{Alarm, AlarmAction, Clock, Control, ControlReply, FAULTS_MAX};
 use crate::fence::{FenceInput, FenceReply, FenceRules, FencedResource, Write};
 use crate::ids::{ObjectKind, TtlMs};
 use crate::lease::{Acquire, LeaseAuthority, LeaseInput, LeaseReply, LeaseRules};
 use crate::rules::{RuleValue, Rules, RulesUpdate};
+use crate::sorted::SortedMap;
 use crate::trace::ObjectRecord;
 
 /// A host and its storage, driven the way the Worker's shell drives them.
@@ -414,7 +413,7 @@ fn with_tracing_off_everything_works_and_nothing_is_recorded() {
 fn a_rule_change_reaches_the_state_machine_and_survives_a_crash() {
     let mut lease = lease();
     lease.acquire(0, "A");
-    let set = BTreeMap::from([("holder_has_nonce".to_owned(), RuleValue::Switch(false))]);
+    let set = SortedMap::from([("holder_has_nonce".to_owned(), RuleValue::Switch(false))]);
     let update = RulesUpdate { preset: None, set };
     let ControlReply::RulesSet { rules } = lease.control(1, Control::Rules(update)) else {
         panic!("rules are set")
@@ -424,7 +423,7 @@ fn a_rule_change_reaches_the_state_machine_and_survives_a_crash() {
     assert_eq!(lease.acquire(2, "A"), "2", "the holder's name now suffices");
     lease.control(3, crash(CrashPoint::Now, false));
     assert_eq!(lease.acquire(4, "A"), "3", "the change survives a crash");
-    let set = BTreeMap::from([("no_such_rule".to_owned(), RuleValue::Switch(false))]);
+    let set = SortedMap::from([("no_such_rule".to_owned(), RuleValue::Switch(false))]);
     let why = lease.rejection(Control::Rules(RulesUpdate { preset: None, set }));
     assert!(why.contains("no_such_rule") && why.contains("fifo_queue"), "{why}");
 }

@@ -3,10 +3,10 @@
 //! A key's first write has no update to lose, and a write without an idempotency key is never known
 //! as a duplicate. In both cases, the absence of a violation shows nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::ids::{FencingToken, Label, NodeId};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::trace::{MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::Checkers;
@@ -33,22 +33,22 @@ pub enum Coverage {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checks {
     /// The indexes of the events that give each invariant each coverage.
-    events: BTreeMap<(Invariant, Coverage), Vec<usize>>,
+    events: SortedMap<(Invariant, Coverage), Vec<usize>>,
     /// The objects that have granted a lock or reported an outcome. The lab stands for a Redlock.
-    used: BTreeSet<NodeId>,
-    written_keys: BTreeSet<(NodeId, Label)>,
+    used: SortedSet<NodeId>,
+    written_keys: SortedSet<(NodeId, Label)>,
     /// The clients that have read or written each key.
-    informed: BTreeSet<(NodeId, Label, Label)>,
+    informed: SortedSet<(NodeId, Label, Label)>,
     /// The lowest and the highest fencing token that each object has seen.
-    tokens: BTreeMap<NodeId, (u64, u64)>,
+    tokens: SortedMap<NodeId, (u64, u64)>,
     /// The latest token that each client was granted.
-    granted: BTreeMap<Label, u64>,
+    granted: SortedMap<Label, u64>,
     /// The highest token of a client that has read each object without showing it.
-    unshown_tokens: BTreeMap<NodeId, u64>,
+    unshown_tokens: SortedMap<NodeId, u64>,
     /// Each client's latest change to each key without an idempotency key.
-    unkeyed: BTreeMap<(NodeId, Label, Label), UnkeyedChange>,
+    unkeyed: SortedMap<(NodeId, Label, Label), UnkeyedChange>,
     /// The requests whose clients got no response.
-    unanswered: BTreeSet<MessageId>,
+    unanswered: SortedSet<MessageId>,
 }
 
 #[derive(Clone, Debug)]

@@ -3,10 +3,9 @@
 //! A client holds such a lock until its own deadline. A client that acts after its deadline is a
 //! stale holder, as with a lease, and does not count as a second holder.
 
-use std::collections::BTreeMap;
-
 use crate::held_time::HeldClocks;
 use crate::ids::{Label, NodeId};
+use crate::sorted::SortedMap;
 use crate::trace::{TraceEvent, TraceKind};
 
 /// A leader starts its term when it sends a request, which is earlier than the API server stores it.
@@ -17,10 +16,10 @@ const ELECTION_SLACK_MS: u64 = 500;
 pub(super) struct Holders {
     clocks: HeldClocks,
     /// Each client's Redlock value and deadline.
-    majorities: BTreeMap<NodeId, (Label, u64)>,
+    majorities: SortedMap<NodeId, (Label, u64)>,
     /// The last leader of each Lease object, and the end of its term. Deleting the object does not
     /// end the term, because the leader is not told.
-    leaders: BTreeMap<(NodeId, String), (String, u64)>,
+    leaders: SortedMap<(NodeId, String), (String, u64)>,
 }
 
 impl Holders {

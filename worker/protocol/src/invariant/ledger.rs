@@ -4,11 +4,10 @@
 //! it was computed from. `updates` finds that value, and the updates that the write
 //! erased. This module says what they were worth.
 
-use std::collections::BTreeMap;
-
 use super::Lineage;
 use super::retries::Retry;
 use crate::ids::{Label, NodeId};
+use crate::sorted::SortedMap;
 use crate::trace::{OFF_SCRIPT_STEP, Storage, TraceEvent, TraceKind, sender_of};
 
 /// Only a change to this key is a deposit or a debit.
@@ -98,12 +97,12 @@ struct Operation {
 struct Register {
     latest: Option<Update>,
     /// The position of each write's operation, by the index of the write's event.
-    positions: BTreeMap<usize, usize>,
+    positions: SortedMap<usize, usize>,
     /// The position of the operation with each idempotency key.
-    keyed: BTreeMap<Label, usize>,
+    keyed: SortedMap<Label, usize>,
     operations: Vec<Operation>,
     /// Each update's value, by the index of its event.
-    values: BTreeMap<usize, i64>,
+    values: SortedMap<usize, i64>,
     /// Each write that may be a retry, with the write that it would repeat.
     suspects: Vec<(usize, usize)>,
     /// The stored value minus what it should be.
@@ -113,9 +112,9 @@ struct Register {
 /// The history of every resource's keys.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ledgers {
-    registers: BTreeMap<(NodeId, Label), Register>,
+    registers: SortedMap<(NodeId, Label), Register>,
     /// The index of the first write with each idempotency key.
-    originals: BTreeMap<(NodeId, Label), usize>,
+    originals: SortedMap<(NodeId, Label), usize>,
     /// Each change to a resource's surplus, with the index of its event.
     imbalances: Vec<(usize, NodeId, i64)>,
 }
@@ -176,7 +175,7 @@ impl Ledgers {
             }
             // Only a lesson has this step. Its clients do retry, so the totals count those retries.
             kind if kind.step() == Some(OFF_SCRIPT_STEP) => {
-                for ((resource, _), register) in &mut self.registers {
+                for ((resource, _), register) in self.registers.iter_mut() {
                     if register.confirm_retries() {
                         self.imbalances.push((index, resource.clone(), register.surplus));
                     }

@@ -3,19 +3,18 @@
 //! The other checkers compare clients with each other, so they see nothing wrong when a client's
 //! older value replaces its newer one.
 
-use std::collections::BTreeMap;
-
 use crate::ids::{Label, NodeId};
 use crate::shard::Op;
+use crate::sorted::SortedMap;
 use crate::trace::{MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Order {
     n_events: usize,
     /// The updates that the log shows before they are applied.
-    sent: BTreeMap<MessageId, Update>,
+    sent: SortedMap<MessageId, Update>,
     /// The latest update of each object's keys.
-    latest: BTreeMap<(NodeId, Label), Update>,
+    latest: SortedMap<(NodeId, Label), Update>,
 }
 
 #[derive(Clone, Debug)]

@@ -4,9 +4,8 @@
 //! so a value contains exactly the updates of its ancestors. Numbers are indexes of events, and an
 //! update is identified by the event that first applied it.
 
-use std::collections::BTreeMap;
-
 use crate::ids::{Label, NodeId};
+use crate::sorted::SortedMap;
 
 /// What an applied write was computed from, and what it did to its key's earlier updates.
 ///
@@ -53,13 +52,13 @@ enum Source {
 pub(super) struct Register {
     /// The update whose value is stored.
     head: Option<usize>,
-    parents: BTreeMap<usize, Option<usize>>,
+    parents: SortedMap<usize, Option<usize>>,
     /// Each update by its parent and its contents.
-    updates: BTreeMap<(Option<usize>, Write), usize>,
+    updates: SortedMap<(Option<usize>, Write), usize>,
     /// Each client's reads by when it received them, and its applied writes by when it sent them.
-    known: BTreeMap<NodeId, BTreeMap<usize, Source>>,
+    known: SortedMap<NodeId, SortedMap<usize, Source>>,
     /// The recovered writes by version. A client can read one before it is logged.
-    recovered: BTreeMap<u64, usize>,
+    recovered: SortedMap<u64, usize>,
 }
 
 impl Register {
@@ -79,7 +78,7 @@ impl Register {
     /// Applies a write that was sent at the event `sent`, and stored at the event `index`.
     pub(super) fn apply(&mut self, write: Write, sent: usize, index: usize) -> Lineage {
         let known = write.client.as_ref().and_then(|client| self.known.get(client));
-        let (parent, basis) = match known.and_then(|known| known.range(..=sent).next_back()) {
+        let (parent, basis) = match known.and_then(|known| known.floor(&sent)) {
             Some((_, Source::Read(read))) => {
                 let recovered = self.recovered.get(&read.version).filter(|at| **at > read.index);
                 (recovered.copied().or(read.update), Some(read.index))

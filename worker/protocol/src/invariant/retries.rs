@@ -3,9 +3,8 @@
 //! A client's second write looks like a new one. Only a step's marker can say that the clients retry,
 //! and a client's writes are then one operation until it receives a successful response.
 
-use std::collections::BTreeMap;
-
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 use crate::trace::{Code, ExperimentKind, Storage, TraceEvent, TraceKind, sender_of};
 
 /// An update that follows an unacknowledged one of the same client.
@@ -22,7 +21,7 @@ pub(super) struct Retries {
     /// What the current step sets out to show, if it is an experiment.
     pub(super) experiment: Option<ExperimentKind>,
     /// The index of the first applied write of each unacknowledged operation, by client and object.
-    unacknowledged: BTreeMap<(NodeId, NodeId), usize>,
+    unacknowledged: SortedMap<(NodeId, NodeId), usize>,
 }
 
 impl Retries {

@@ -1,9 +1,8 @@
 //! Transaction invariants: atomic commitment and conservation of money.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::Invariant;
 use crate::ids::{Name, NodeId, ObjectKind};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::trace::{Code, ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 use crate::transaction::message::Answer;
@@ -16,7 +15,7 @@ pub(super) type Finding = (Invariant, String);
 /// Each transaction's state, reconstructed from the log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Transactions {
-    by_name: BTreeMap<Name, Transaction>,
+    by_name: SortedMap<Name, Transaction>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -24,13 +23,13 @@ struct Transaction {
     /// The legs in the latest epoch.
     legs: Vec<(Name, i64)>,
     /// The amount that each participant last prepared.
-    prepared: BTreeMap<Name, i64>,
+    prepared: SortedMap<Name, i64>,
     /// The participants that are in doubt.
-    in_doubt: BTreeSet<Name>,
-    committed: BTreeMap<Name, i64>,
-    aborted: BTreeSet<Name>,
+    in_doubt: SortedSet<Name>,
+    committed: SortedMap<Name, i64>,
+    aborted: SortedSet<Name>,
     /// The participants that voted yes, and had no record of that when COMMIT arrived.
-    forgetful: BTreeSet<Name>,
+    forgetful: SortedSet<Name>,
     decision: Option<Decision>,
     /// The outcomes that callers have received.
     reported_outcomes: Vec<Code>,

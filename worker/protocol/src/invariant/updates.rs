@@ -3,10 +3,9 @@
 //! A write is judged by what its client knew when it sent it. A read that the client makes while the
 //! write is in flight does not count, and neither does a read whose response has not arrived.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::register::{Lineage, Read, Register, Write};
 use crate::ids::{Label, NodeId};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::trace::{Code, MessageId, Storage, TraceEvent, TraceKind, Verb, sender_of};
 
 /// A request that the log shows before its result.
@@ -32,16 +31,16 @@ struct Response {
 pub(super) struct Updates {
     /// The index of the event being observed.
     index: usize,
-    registers: BTreeMap<(NodeId, Label), Register>,
-    requests: BTreeMap<MessageId, Request>,
-    responses: BTreeMap<MessageId, Response>,
+    registers: SortedMap<(NodeId, Label), Register>,
+    requests: SortedMap<MessageId, Request>,
+    responses: SortedMap<MessageId, Response>,
     /// The clients that are known to log the responses that they receive.
-    logs_responses: BTreeSet<NodeId>,
+    logs_responses: SortedSet<NodeId>,
     /// The latest read of any other client, and its index. Its response counts as received at once,
     /// unless the fault events that follow it say that it was lost.
     untraced_read: Option<(MessageId, usize)>,
     /// The reads whose response was dropped before an external store had returned their value.
-    lost_reads: BTreeSet<MessageId>,
+    lost_reads: SortedSet<MessageId>,
     /// Set if the latest event applied a write.
     pub(super) lineage: Option<Lineage>,
 }

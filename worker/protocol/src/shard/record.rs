@@ -2,13 +2,12 @@
 //!
 //! Invariant: the record round-trips through its SQL rows unchanged.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use super::MovedOperation;
 use crate::idempotency::StoredResult;
 use crate::ids::Label;
+use crate::sorted::SortedMap;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},
@@ -50,15 +49,15 @@ pub struct ShardRecord {
     /// Whether the shard is sealed and rejects new operations.
     pub sealed: bool,
     /// The stored values, by key.
-    pub state: BTreeMap<String, i64>,
+    pub state: SortedMap<String, i64>,
     /// The latest operations, oldest first.
     pub log: Vec<Logged>,
     /// The next expected `seq` of each client that sends one.
     #[serde(default)]
-    pub sequences: BTreeMap<String, u64>,
+    pub sequences: SortedMap<String, u64>,
     /// Operations applied by the shard that previously owned these keys, by `op_id`.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub moved: BTreeMap<String, MovedOperation>,
+    #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+    pub moved: SortedMap<String, MovedOperation>,
     /// The number of storage losses, if the shard has not been reopened since the last; otherwise
     /// 0.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -67,7 +66,7 @@ pub struct ShardRecord {
 
 impl ShardRecord {
     /// Recent operations by `op_id`, to hand over to the shard that takes the keys.
-    pub fn operations(&self) -> BTreeMap<String, MovedOperation> {
+    pub fn operations(&self) -> SortedMap<String, MovedOperation> {
         let own = self.log.iter().filter_map(|Logged { number, op_id, summary, value, .. }| {
             let (seq, summary, value) = (*number, summary.clone(), *value);
             Some((op_id.as_ref()?.to_string(), MovedOperation { seq, summary, value }))

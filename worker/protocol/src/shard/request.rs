@@ -3,8 +3,6 @@
 //! The types in [`crate::ids`] validate each field during deserialization. The state machine
 //! decides whether the shard still serves the key.
 
-use std::collections::BTreeMap;
-
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 use strum::IntoStaticStr;
@@ -12,6 +10,7 @@ use strum::IntoStaticStr;
 use super::Work;
 use crate::ids::{Count, Label, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
+use crate::sorted::SortedMap;
 
 /// One operation on the shard's state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -136,15 +135,15 @@ pub struct Open {
     pub map_epoch: Count,
     /// State copied from a sealed shard. Overwrites existing keys, unless the shard is already open
     /// at this epoch.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub state: BTreeMap<Label, Value>,
+    #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+    pub state: SortedMap<Label, Value>,
     /// The `seq` that each client sends next, copied from a sealed shard.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub sequences: BTreeMap<Label, Count>,
+    #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+    pub sequences: SortedMap<Label, Count>,
     /// Recent operations by `op_id`, copied from a sealed shard so that retries are deduplicated
     /// here. Send retries of older operations to the sealed shard, which still has them.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub operations: BTreeMap<Label, MovedOperation>,
+    #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+    pub operations: SortedMap<Label, MovedOperation>,
     /// The `n_losses` value from a `storage_lost` response. Send it once you have the latest shard
     /// map and the state to restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -215,14 +214,14 @@ pub enum ShardReply {
         /// The last sequence number assigned.
         seq: u64,
         /// The final state. Returned only by `seal`.
-        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        state: BTreeMap<String, i64>,
+        #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+        state: SortedMap<String, i64>,
         /// Each client's next `seq`. Returned only by `seal`.
-        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        sequences: BTreeMap<String, u64>,
+        #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+        sequences: SortedMap<String, u64>,
         /// Recent operations by `op_id`. Returned only by `seal`.
-        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        operations: BTreeMap<String, MovedOperation>,
+        #[serde(default, skip_serializing_if = "SortedMap::is_empty")]
+        operations: SortedMap<String, MovedOperation>,
     },
     /// The shard lost its storage and no longer knows which keys it serves. Nothing was changed.
     StorageLost {

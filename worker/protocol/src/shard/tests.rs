@@ -37,7 +37,7 @@ fn input(text: &str, pending: &mut Vec<ShardInput>) -> Option<ShardInput> {
         "seal" => ShardInput::Seal(Seal { map_epoch: epoch(args[1]) }),
         "open" => {
             let pairs = args[2..].iter().filter_map(|arg| arg.split_once('='));
-            let (mut state, mut sequences) = (BTreeMap::new(), BTreeMap::new());
+            let (mut state, mut sequences) = (SortedMap::new(), SortedMap::new());
             for (name, text) in pairs.filter(|(name, _)| *name != "known") {
                 match name.strip_prefix("next-of-") {
                     Some(client) => drop(sequences.insert(key(client), epoch(text))),

@@ -7,18 +7,17 @@
 //! Invariant: after each event, the encoder and the decoder hold the same record. The encoder's
 //! state is not persisted, so an object that is restored from storage logs a full record again.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use super::{ObjectRecord, TraceEvent};
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 use crate::table::{Cell, Rows, TableSchema};
 
 /// The changes to an object's persisted state, by table name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct RecordChanges(BTreeMap<String, TableChanges>);
+pub struct RecordChanges(SortedMap<String, TableChanges>);
 
 /// The changes to one table. The first cell of a row is its key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +45,7 @@ impl RecordChanges {
 
 impl TableChanges {
     fn between(before: &Rows, after: &Rows) -> Self {
-        let mut old: BTreeMap<_, _> = before.iter().map(|row| (row.first(), row)).collect();
+        let mut old: SortedMap<_, _> = before.iter().map(|row| (row.first(), row)).collect();
         let new = after.iter().filter(|row| old.remove(&row.first()) != Some(row));
         let set = new.cloned().collect();
         let gone = old.into_keys().flatten().cloned().collect();
@@ -89,7 +88,7 @@ impl DeltaEncoder {
 
 /// Decodes a delta-encoded log by tracking each object's latest record.
 #[derive(Clone, Debug, Default)]
-pub struct Records(BTreeMap<NodeId, Replica>);
+pub struct Records(SortedMap<NodeId, Replica>);
 
 impl Records {
     /// Decodes the next event in place, replacing its `changes` with the full `record`.

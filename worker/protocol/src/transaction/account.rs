@@ -10,14 +10,13 @@
 //! Reads are not isolated. Between the commits of two legs, a reader can see money missing (N11).
 //! [`crate::invariant`] accounts for money in flight.
 
-use std::collections::BTreeMap;
-
 use super::message::{Answer, Message, NoVoteReason, Vote};
 use super::{Decision, Grant, Reason, Termination, TwoPhaseRules, backoff_ms};
 use crate::fence::SCOPES_MAX;
 use crate::idempotency::MapArchive;
 use crate::ids::{MAX_SAFE_INTEGER, Name, NodeId, ObjectKind, Value};
 use crate::machine::{Effect, Effects, Machine};
+use crate::sorted::SortedMap;
 use crate::trace::{DecidedBy, TraceKind, Verb, decided};
 
 mod alone;
@@ -69,7 +68,7 @@ pub struct Account {
     record: AccountRecord,
     rules: TwoPhaseRules,
     /// Termination protocol state, by transaction. Lost in a crash.
-    watches: BTreeMap<Name, TerminationState>,
+    watches: SortedMap<Name, TerminationState>,
     /// Archived holds of completed transactions.
     archive: MapArchive<Hold>,
 }
@@ -88,7 +87,7 @@ struct Output {
 impl Machine for Account {
     type Record = AccountRecord;
     type Rules = TwoPhaseRules;
-    type Memory = BTreeMap<Name, TerminationState>;
+    type Memory = SortedMap<Name, TerminationState>;
     type Input = AccountInput;
     type Reply = AccountReply;
 
@@ -97,7 +96,7 @@ impl Machine for Account {
 
     fn restore(record: Option<AccountRecord>, rules: TwoPhaseRules) -> Self {
         let record = record.unwrap_or_default();
-        Self { record, rules, watches: BTreeMap::new(), archive: MapArchive::default() }
+        Self { record, rules, watches: SortedMap::new(), archive: MapArchive::default() }
     }
 
     fn after_loss(rules: TwoPhaseRules, n_losses: u64) -> AccountRecord {
@@ -119,11 +118,11 @@ impl Machine for Account {
         &self.record
     }
 
-    fn memory(&self) -> BTreeMap<Name, TerminationState> {
+    fn memory(&self) -> SortedMap<Name, TerminationState> {
         self.watches.clone()
     }
 
-    fn restore_memory(&mut self, memory: BTreeMap<Name, TerminationState>) {
+    fn restore_memory(&mut self, memory: SortedMap<Name, TerminationState>) {
         self.watches = memory;
     }
 

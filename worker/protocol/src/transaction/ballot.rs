@@ -10,13 +10,12 @@
 //! that participant. Every leader therefore learns the same outcome. Concurrent leaders can delay
 //! progress but cannot violate safety.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use serde::{Deserialize, Serialize};
 
 use super::message::{Accepted, Message, NoVoteReason, Vote, Votes};
 use super::{Decision, LEGS_MAX, Termination};
 use crate::ids::Name;
+use crate::sorted::{SortedMap, SortedSet};
 
 /// The stride between one leader's ballot numbers: one slot per leg, plus one for the coordinator.
 const LEADER_SLOTS: u64 = LEGS_MAX as u64 + 1;
@@ -37,10 +36,10 @@ pub(super) const fn majority(n: usize) -> usize {
 pub struct Ballot {
     number: u64,
     /// What each acceptor had accepted when it promised.
-    promises: BTreeMap<Name, BTreeMap<Name, Accepted>>,
+    promises: SortedMap<Name, SortedMap<Name, Accepted>>,
     /// The votes proposed after a majority promised.
     proposed: Option<Votes>,
-    accepted_by: BTreeSet<Name>,
+    accepted_by: SortedSet<Name>,
     /// Whether this ballot retries one that was preempted.
     is_retry: bool,
 }
@@ -49,9 +48,9 @@ impl Ballot {
     pub(super) fn new(number: u64) -> Self {
         Self {
             number,
-            promises: BTreeMap::new(),
+            promises: SortedMap::new(),
             proposed: None,
-            accepted_by: BTreeSet::new(),
+            accepted_by: SortedSet::new(),
             is_retry: false,
         }
     }
@@ -80,7 +79,7 @@ impl Ballot {
         termination: &Termination,
         acceptor: Name,
         ballot: u64,
-        votes: BTreeMap<Name, Accepted>,
+        votes: SortedMap<Name, Accepted>,
     ) -> Option<Votes> {
         if ballot != self.number || self.proposed.is_some() {
             return None;
@@ -139,7 +138,7 @@ mod tests {
 
     #[test]
     fn ballot_numbers_are_unique_and_increasing() {
-        let mut numbers = BTreeSet::new();
+        let mut numbers = SortedSet::new();
         for slot in 0..LEADER_SLOTS {
             let mut seen = 0;
             for _ in 0..4 {
@@ -156,9 +155,9 @@ mod tests {
         let (config, mut ballot) = (termination(), Ballot::new(18));
         let yes = |ballot| Accepted { ballot, vote: Vote::Yes };
         let no = |ballot| Accepted { ballot, vote: Vote::No(NoVoteReason::VoteDeadline) };
-        let first = BTreeMap::from([(name("alice"), yes(0)), (name("bob"), no(17))]);
+        let first = SortedMap::from([(name("alice"), yes(0)), (name("bob"), no(17))]);
         assert_eq!(ballot.handle_promise(&config, name("north"), 18, first), None);
-        let second = BTreeMap::from([(name("bob"), yes(0))]);
+        let second = SortedMap::from([(name("bob"), yes(0))]);
         let votes = ballot.handle_promise(&config, name("west"), 18, second).expect("a majority");
         assert_eq!(votes[&name("alice")], Vote::Yes);
         assert_eq!(
@@ -190,12 +189,13 @@ mod tests {
     #[test]
     fn vote_that_no_acceptor_reports_is_proposed_as_no() {
         let (config, mut ballot) = (termination(), Ballot::new(17));
-        assert_eq!(ballot.handle_promise(&config, name("north"), 17, BTreeMap::new()), None);
-        let votes =
-            ballot.handle_promise(&config, name("south"), 17, BTreeMap::new()).expect("a majority");
+        assert_eq!(ballot.handle_promise(&config, name("north"), 17, SortedMap::new()), None);
+        let votes = ballot
+            .handle_promise(&config, name("south"), 17, SortedMap::new())
+            .expect("a majority");
         assert_eq!(outcome(&votes), Decision::Abort);
         assert_eq!(
-            ballot.handle_promise(&config, name("west"), 17, BTreeMap::new()),
+            ballot.handle_promise(&config, name("west"), 17, SortedMap::new()),
             None,
             "votes are proposed only once"
         );

@@ -13,12 +13,11 @@
 //! Three-phase commit (`precommit`) and Paxos Commit (`acceptors`) differ in how they get from
 //! the votes to the decision. After the decision, all three protocols share the same code.
 
-use std::collections::BTreeMap;
-
 use super::message::{Answer, Message, NoVoteReason, Vote};
 use super::{Decision, Grant, Legs, Termination, TwoPhaseRules, VOTE_WITHIN_MS, backoff_ms};
 use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::machine::{Effect, Effects, Machine};
+use crate::sorted::SortedMap;
 use crate::trace::{Code, DecidedBy, TraceKind, decided};
 
 mod acceptors;
@@ -41,7 +40,7 @@ pub struct TxnCoordinator {
     record: TxnRecord,
     rules: TwoPhaseRules,
     /// In-flight attempts, by attempt number. Lost in a crash.
-    flights: BTreeMap<u64, Flight>,
+    flights: SortedMap<u64, Flight>,
 }
 
 /// The output of one step, which `step` turns into effects.
@@ -72,7 +71,7 @@ impl Output {
 impl Machine for TxnCoordinator {
     type Record = TxnRecord;
     type Rules = TwoPhaseRules;
-    type Memory = BTreeMap<u64, Flight>;
+    type Memory = SortedMap<u64, Flight>;
     type Input = TxnInput;
     type Reply = TxnReply;
 
@@ -80,7 +79,7 @@ impl Machine for TxnCoordinator {
     const HAS_ALARM: bool = true;
 
     fn restore(record: Option<TxnRecord>, rules: TwoPhaseRules) -> Self {
-        Self { record: record.unwrap_or_default(), rules, flights: BTreeMap::new() }
+        Self { record: record.unwrap_or_default(), rules, flights: SortedMap::new() }
     }
 
     fn after_loss(rules: TwoPhaseRules, _n_losses: u64) -> TxnRecord {
@@ -99,11 +98,11 @@ impl Machine for TxnCoordinator {
         &self.record
     }
 
-    fn memory(&self) -> BTreeMap<u64, Flight> {
+    fn memory(&self) -> SortedMap<u64, Flight> {
         self.flights.clone()
     }
 
-    fn restore_memory(&mut self, memory: BTreeMap<u64, Flight>) {
+    fn restore_memory(&mut self, memory: SortedMap<u64, Flight>) {
         self.flights = memory;
     }
 

@@ -5,7 +5,6 @@
 //! most messages identify it by their sender or recipient.
 
 use core::fmt;
-use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
@@ -14,6 +13,7 @@ use super::three_phase::ParticipantState;
 use super::{Decision, Grant, Reason, Termination};
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
+use crate::sorted::SortedMap;
 
 /// Why a participant votes no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -66,7 +66,7 @@ pub enum Vote {
 }
 
 /// Votes by account name.
-pub type Votes = BTreeMap<Name, Vote>;
+pub type Votes = SortedMap<Name, Vote>;
 
 /// A participant's vote, as accepted by an acceptor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -208,7 +208,7 @@ pub enum Message {
     },
     // ---- Paxos Commit: from an acceptor -------------------------------------------------
     /// Paxos phase 1b: promises the ballot and reports the votes accepted earlier.
-    Promise { transaction: Name, ballot: u64, votes: BTreeMap<Name, Accepted> },
+    Promise { transaction: Name, ballot: u64, votes: SortedMap<Name, Accepted> },
     /// Rejects a ballot because the acceptor has promised this higher one.
     Outvoted { transaction: Name, ballot: u64 },
     /// Paxos phase 2b: the votes were accepted. For ballot 0, this goes to the coordinator.

@@ -3,12 +3,11 @@
 //!
 //! Map epoch `n` assigns the key to `shard/even` if `n` is even, and to `shard/odd` otherwise.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::{Count, Label, NodeId, Value};
 use protocol::object::{Reply, Request};
 use protocol::shard::{Apply, MovedOperation, Op, Open, Seal, ShardReply};
 use protocol::sim::Answer;
+use protocol::sorted::SortedMap;
 
 use super::draw::Rng;
 use super::network::Actor;
@@ -102,16 +101,16 @@ impl Actor for Worker {
 pub struct Mover {
     map_epoch: u64,
     /// The state returned by the sealed shard, kept until the new shard is open.
-    sealed_state: Option<BTreeMap<Label, Value>>,
+    sealed_state: Option<SortedMap<Label, Value>>,
     /// The sealed shard's latest operations, which the new shard needs to detect duplicates.
-    operations: BTreeMap<Label, MovedOperation>,
+    operations: SortedMap<Label, MovedOperation>,
     /// The unanswered request: when it was last sent, its destination and its body.
     pending: Option<(u64, NodeId, Request)>,
 }
 
 impl Mover {
     pub fn new() -> Self {
-        let operations = BTreeMap::new();
+        let operations = SortedMap::new();
         Self { map_epoch: 0, sealed_state: None, operations, pending: None }
     }
 }
@@ -130,7 +129,7 @@ impl Actor for Mover {
                 let open = Open {
                     map_epoch: epoch(next),
                     state: state.clone(),
-                    sequences: BTreeMap::new(),
+                    sequences: SortedMap::new(),
                     operations: self.operations.clone(),
                     after_loss: None,
                 };

@@ -1,8 +1,7 @@
 //! Explains why a client missed a lock, or got too few of Redlock's.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::Label;
+use protocol::sorted::SortedMap;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::{Names, Playback};
@@ -54,12 +53,12 @@ pub(super) fn sentence(log: &Playback, index: usize) -> Option<String> {
 }
 
 /// For each client whose lock rejected the attempt that ends at `end`, at how many servers it did.
-fn rejecting_holders(log: &Playback, end: usize, n_servers: u64) -> BTreeMap<Option<Label>, u64> {
+fn rejecting_holders(log: &Playback, end: usize, n_servers: u64) -> SortedMap<Option<Label>, u64> {
     let is_request = |event: &TraceEvent| {
         event.node == log.at(end).node && matches!(event.kind, TraceKind::RequestSent { .. })
     };
     let requests = (0..end).rev().filter(|index| is_request(log.at(*index)));
-    let mut holders = BTreeMap::new();
+    let mut holders = SortedMap::new();
     for (_, sent) in (0..n_servers).zip(requests) {
         let is_result = |event: &TraceEvent| {
             event.request == log.at(sent).request

@@ -1,8 +1,7 @@
 //! Groups the event log into calls: client requests, RPCs between objects, and alarms.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::NodeId;
+use protocol::sorted::SortedMap;
 use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::logged;
@@ -155,9 +154,9 @@ impl Call {
 pub struct Calls {
     pub all: Vec<Call>,
     /// Maps the IDs of requests, and of the responses to RPCs, to their calls.
-    by_id: BTreeMap<String, usize>,
+    by_id: SortedMap<String, usize>,
     /// The call and timestamp of each object's latest turn. A turn's events share one timestamp.
-    turns: BTreeMap<NodeId, (usize, u64)>,
+    turns: SortedMap<NodeId, (usize, u64)>,
     n_events: usize,
 }
 

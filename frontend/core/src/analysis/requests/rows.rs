@@ -1,8 +1,7 @@
 //! Joins the log's calls with the browser's captured requests, to make the request list.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::NodeId;
+use protocol::sorted::SortedMap;
 use protocol::trace::sender_of;
 use serde_json::Value;
 
@@ -22,7 +21,7 @@ pub struct Row {
 pub fn rows(calls: &Calls, captured: &[Exchange], is_live: bool) -> Vec<Row> {
     let row = |call: Call| Row { call, attempts: Vec::new() };
     let mut rows: Vec<Row> = calls.all.iter().cloned().map(row).collect();
-    let mut by_key = BTreeMap::new();
+    let mut by_key = SortedMap::new();
     // Each row's group, then its index.
     let mut order = Vec::new();
     for (index, Row { call, .. }) in rows.iter_mut().enumerate() {

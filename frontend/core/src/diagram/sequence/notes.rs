@@ -1,9 +1,9 @@
 //! Makes the notes: what happens at one node, whether or not a message led to it.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::sorted::SortedMap;
 use protocol::trace::{GrantedBy, JobTurn, Marker, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 
@@ -17,7 +17,7 @@ struct Context<'a, 'b> {
     log: &'a Playback,
     snapshot: &'b Snapshot,
     /// The trip that each event belongs to.
-    trips: BTreeMap<usize, &'b ShownTrip<'a>>,
+    trips: SortedMap<usize, &'b ShownTrip<'a>>,
     /// The intervals that have no event of their own.
     intervals: Vec<&'a Interval>,
 }

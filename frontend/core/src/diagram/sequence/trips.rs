@@ -1,9 +1,9 @@
 //! Collects the trips in a part of the log, and pairs responses with their requests.
 
-use std::collections::BTreeMap;
 use std::ops::{Deref, Range};
 
 use protocol::ids::NodeId;
+use protocol::sorted::SortedMap;
 use protocol::trace::TraceKind;
 
 use crate::playback::Playback;
@@ -34,7 +34,7 @@ pub(super) fn collect(log: &Playback, events: Range<usize>) -> Vec<ShownTrip<'_>
     let open = before.open_trips.iter().chain(log.trip(events.start));
     let earlier: Vec<usize> = open.map(|trip| trip.message.sent).collect();
     let is_shown = |trip: &&Trip| trip.born >= events.start || earlier.contains(&trip.message.sent);
-    let (mut trips, mut positions) = (Vec::new(), BTreeMap::new());
+    let (mut trips, mut positions) = (Vec::new(), SortedMap::new());
     for index in earlier.iter().copied().fold(events.start, usize::min)..events.end {
         let Some(state) = log.trip(index).filter(is_shown) else { continue };
         let Some(from) = &state.message.from else { continue };

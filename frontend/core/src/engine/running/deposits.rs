@@ -14,11 +14,11 @@ use script::client::Outcome;
 use script::job::Response;
 
 use super::conditions::Conditions;
+use super::function::{Function, Operation};
 use super::model::{Effect, Model, Repeat};
 use super::moves::Cue;
 use super::plan::Fix;
 use super::{Actor, Design, Gap, Guard, Move, Settings};
-use super::function::{Function, Operation};
 use crate::playback::Code;
 pub(super) use damage::Damage;
 use lock::Lock;
@@ -227,7 +227,8 @@ impl Deposits {
         if response == Response::Missing && *outcome != Outcome::Silence {
             self.watch_failure(actor, line);
         }
-        self.story.is_release_rejected = (line, response) == (Operation::Release, Response::Rejected);
+        self.story.is_release_rejected =
+            (line, response) == (Operation::Release, Response::Rejected);
         let position = self.position_after(actor, effect.events);
         let client = &mut self.clients[actor.index()];
         self.story.has_timed_out = *outcome == Outcome::Silence;
@@ -247,7 +248,9 @@ impl Deposits {
                 let down = self.conditions.is_halted(service).then_some(service);
                 self.story.failed.get_or_insert(Failure { client: actor, line, down });
             }
-            (_, Operation::Acquire, Response::Rejected) => client.obstacle = Some(Obstacle::LockHeld),
+            (_, Operation::Acquire, Response::Rejected) => {
+                client.obstacle = Some(Obstacle::LockHeld)
+            }
             (.., Response::Rejected) => client.is_disturbed = true,
             (_, Operation::Release, _) => {}
             _ => client.obstacle = None,
@@ -432,14 +435,17 @@ impl Model for Deposits {
         let partition = |client: Actor| format!("unreachable {service} from={client}");
         match next {
             Move::Run(actor) => {
-                let loses =
-                    self.next_line(actor).updates() && self.conditions.has(Move::LoseResponse(actor));
+                let loses = self.next_line(actor).updates()
+                    && self.conditions.has(Move::LoseResponse(actor));
                 let fault = loses.then(|| format!("drop reply to {actor}"));
                 fault.into_iter().chain([format!("{actor} next")]).collect()
             }
             // The function's watchdog fires when its time has passed.
             Move::Renew(actor) => {
-                vec![format!("wait {}ms", if self.has_timer_ahead(actor) { self.lock.timer_ms } else { 0 })]
+                vec![format!(
+                    "wait {}ms",
+                    if self.has_timer_ahead(actor) { self.lock.timer_ms } else { 0 }
+                )]
             }
             _ if self.elapse() == Some(next) => vec![format!("wait {}s", self.settings.pause_s)],
             Move::LoseStorage if self.design().has_lock() => {

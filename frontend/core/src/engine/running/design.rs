@@ -5,8 +5,8 @@ use script::{Script, parse};
 use strum::{EnumCount, EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::function::Function;
-use super::{Actor, Settings};
 use super::moves::{object, operator};
+use super::{Actor, Settings};
 use crate::playback::{Playback, Snapshot};
 
 pub(super) const TOTAL: i64 = 200;
@@ -20,7 +20,9 @@ pub enum Design {
 }
 
 /// What is meant to keep two updates apart. Shared links contain the names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumCount, EnumIter, IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumCount, EnumIter, IntoStaticStr,
+)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Guard {
     /// A lock with a TTL, as in Redis. The clients ignore the lease's token.
@@ -118,7 +120,10 @@ impl Design {
             }
             Self::Transfers => accounts_setup(balance),
         };
-        format!("title \"{}\"\n{setup}\n{more}\nstep experiment-program-1 \"The run\"", self.title())
+        format!(
+            "title \"{}\"\n{setup}\n{more}\nstep experiment-program-1 \"The run\"",
+            self.title()
+        )
     }
 
     /// What a search checks. It runs the calls that the model declares, and a run goes on after those.

@@ -91,6 +91,9 @@ mod tests {
             serde_json::to_string(&script.compiled_models()[0]).unwrap() + "\n"
         };
         let lines = Design::all().filter(|it| *it != Design::Transfers).map(line);
-        golden::assert_current("src/engine/running/models/compiled.jsonl", &lines.collect::<String>());
+        golden::assert_current(
+            "src/engine/running/models/compiled.jsonl",
+            &lines.collect::<String>(),
+        );
     }
 }

@@ -1,10 +1,10 @@
 //! Performs a system's moves in a lab.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use protocol::ids::NodeId;
 use protocol::rules::{Preset, RulesUpdate};
+use protocol::sorted::SortedSet;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 use script::client::Outcome;
 use script::driver::Driver;
@@ -32,7 +32,7 @@ pub struct Run<D> {
     /// The events that the system has seen.
     log: Playback,
     /// The requests and messages that belong to this run.
-    sent: BTreeSet<MessageId>,
+    sent: SortedSet<MessageId>,
 }
 
 impl<D: Driver + 'static> Run<D> {
@@ -47,7 +47,7 @@ impl<D: Driver + 'static> Run<D> {
             driver,
             lines: Vec::new(),
             log: record.design.playback(),
-            sent: BTreeSet::new(),
+            sent: SortedSet::new(),
         };
         for command in run.system.model().first_commands() {
             run.execute(command).await?;
@@ -137,7 +137,8 @@ impl<D: Driver + 'static> Run<D> {
     pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
         let (command, report) = command::perform(&mut self.runner, &text).await?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
-        let outcome = report.outcome.filter(|_| matches!(command, Command::Client { .. } | Command::Job(..)));
+        let outcome =
+            report.outcome.filter(|_| matches!(command, Command::Client { .. } | Command::Job(..)));
         self.lines.push(text);
         self.lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
         Ok(outcome)

@@ -19,8 +19,7 @@ impl Settings {
     /// A pause can outlast any TTL.
     pub const PAUSE_MAX_S: u64 = 150;
 
-    pub(super) const COURSE: Self =
-        Self { amounts: [-5, 20], ttl_s: 30, pause_s: 40 };
+    pub(super) const COURSE: Self = Self { amounts: [-5, 20], ttl_s: 30, pause_s: 40 };
 
     pub(super) fn ttl_ms(self) -> u64 {
         self.ttl_s * 1_000

@@ -1,9 +1,8 @@
 //! The state of a resource that is protected by fencing tokens.
 
-use std::collections::BTreeMap;
-
 use protocol::fence::{Columns, FenceRecord, Guard, Mark, Store, Stored};
 use protocol::rules::RuleValue;
+use protocol::sorted::SortedMap;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
 /// A resource's values and fences.
@@ -14,8 +13,8 @@ pub struct Resource {
     /// Where the values are stored.
     pub store: Store,
     /// By scope: `lease/orders` or `key/balance`.
-    pub marks: BTreeMap<String, Mark>,
-    pub values: BTreeMap<String, Stored>,
+    pub marks: SortedMap<String, Mark>,
+    pub values: SortedMap<String, Stored>,
     pub row: Option<Columns>,
     /// Whether any request has used the row, which need not exist.
     pub is_row: bool,
@@ -31,8 +30,8 @@ impl Resource {
         Self {
             guard: guard(rules),
             store: store(rules),
-            marks: BTreeMap::new(),
-            values: BTreeMap::new(),
+            marks: SortedMap::new(),
+            values: SortedMap::new(),
             row: None,
             is_row: false,
             last_write: None,

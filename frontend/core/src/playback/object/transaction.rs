@@ -1,9 +1,9 @@
 //! A transaction's coordinator.
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use protocol::ids::Name;
+use protocol::sorted::SortedMap;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::coordinator::{Phase, TxnRecord};
@@ -15,9 +15,9 @@ pub struct Transaction {
     /// The durable record, with the phase taken from the latest event.
     pub record: TxnRecord,
     /// The votes received so far. They are held only in memory, so a crash clears them.
-    pub votes: BTreeMap<Name, Vote>,
+    pub votes: SortedMap<Name, Vote>,
     /// The decision that each participant acknowledged. The record stores only the names.
-    pub acks: BTreeMap<Name, Decision>,
+    pub acks: SortedMap<Name, Decision>,
 }
 
 impl Deref for Transaction {

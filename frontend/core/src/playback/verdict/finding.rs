@@ -1,9 +1,8 @@
 //! Finds the damage of each invariant violation, and the object that suffered it.
 
-use std::collections::BTreeMap;
-
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
 use protocol::invariant::{Breach, Checkers, Invariant, StatedRule, Violation, WriteEffect};
+use protocol::sorted::SortedMap;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
@@ -118,7 +117,7 @@ impl Finding {
 pub(crate) struct Findings {
     all: Vec<Finding>,
     /// The position of the finding for each stale leg, by account and transaction.
-    stale_legs: BTreeMap<(NodeId, Name), usize>,
+    stale_legs: SortedMap<(NodeId, Name), usize>,
 }
 
 impl Findings {

@@ -136,7 +136,7 @@ fn a_token_must_be_that_of_the_latest_claim() {
 #[test]
 fn a_malformed_request_is_rejected_before_it_reaches_the_row() {
     let filter = json!({"column": "a", "comparison": "equal", "value": 1});
-    let wide: BTreeMap<_, _> = (0..=COLUMNS_MAX).map(|n| (format!("c{n}"), n)).collect();
+    let wide: SortedMap<_, _> = (0..=COLUMNS_MAX).map(|n| (format!("c{n}"), n)).collect();
     for body in [
         json!({"change": {"set": {"a": 1.5}}}),
         json!({"change": {"set": {"a": MAX_SAFE_INTEGER + 1}}}),

@@ -1,10 +1,9 @@
 //! An acceptor's durable state: promised ballots and accepted votes.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use crate::ids::Name;
+use crate::sorted::SortedMap;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},
@@ -19,7 +18,7 @@ pub struct AcceptorState {
     /// The highest ballot promised; 0 if only the participants' own votes have arrived.
     pub ballot: u64,
     /// The vote of each account.
-    pub votes: BTreeMap<Name, Accepted>,
+    pub votes: SortedMap<Name, Accepted>,
 }
 
 /// The durable state, which survives a crash.
@@ -27,7 +26,7 @@ pub struct AcceptorState {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AcceptorRecord {
     /// The state of each transaction, by name.
-    pub transactions: BTreeMap<Name, AcceptorState>,
+    pub transactions: SortedMap<Name, AcceptorState>,
     /// Whether the acceptor lost its storage, including its promises.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_lost: bool,
@@ -65,9 +64,9 @@ impl Tabled for AcceptorRecord {
         let [ballots, votes, losses] = tables else { return None };
         let parse_state = |row: &Vec<Cell>| {
             let txn = Name::try_from(row.first()?.as_text()?).ok()?;
-            Some((txn, AcceptorState { ballot: row[1].as_u64(), votes: BTreeMap::new() }))
+            Some((txn, AcceptorState { ballot: row[1].as_u64(), votes: SortedMap::new() }))
         };
-        let mut transactions: BTreeMap<Name, AcceptorState> =
+        let mut transactions: SortedMap<Name, AcceptorState> =
             ballots.iter().filter_map(parse_state).collect();
         for row in votes {
             let Some((txn, account, accepted)) = parse_vote(row) else { continue };

@@ -8,8 +8,6 @@
 //! Invariant: in Paxos Commit, a participant votes once, and persists its vote before sending it to
 //! any acceptor.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -17,6 +15,7 @@ use super::{
     backoff_ms, decided,
 };
 use crate::ids::{NodeId, ObjectKind};
+use crate::sorted::SortedMap;
 use crate::trace::Verb;
 use crate::transaction::ballot::{self, Ballot};
 use crate::transaction::message::{Accepted, Votes};
@@ -28,7 +27,7 @@ pub struct TerminationState {
     /// Whether an inquiry to the coordinator is still unanswered.
     has_asked: bool,
     /// Three-phase commit: the states reported by the other participants.
-    others: BTreeMap<Name, ParticipantState>,
+    others: SortedMap<Name, ParticipantState>,
     /// Paxos Commit: the ballot that this participant is leading.
     ballot: Option<Ballot>,
 }
@@ -257,7 +256,7 @@ impl Account {
         &mut self,
         from: &NodeId,
         txn: &Name,
-        (number, votes): (u64, BTreeMap<Name, Accepted>),
+        (number, votes): (u64, SortedMap<Name, Accepted>),
         out: &mut Output,
     ) {
         let Some((acceptor, termination, current)) = self.current_ballot(from, txn) else { return };

@@ -3,12 +3,11 @@
 //! Invariant: the record round-trips through its SQL rows unchanged. The parent module derives the
 //! available balance from it.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use crate::ids::Name;
+use crate::sorted::SortedMap;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},
@@ -111,10 +110,10 @@ pub struct AccountRecord {
     /// The balance, if the account has been opened.
     pub balance: Option<i64>,
     /// The holds, by transaction name.
-    pub holds: BTreeMap<Name, Hold>,
+    pub holds: SortedMap<Name, Hold>,
     /// The high-water mark of each lease.
     #[serde(default)]
-    pub marks: BTreeMap<Name, u64>,
+    pub marks: SortedMap<Name, u64>,
     /// The number of storage losses detected.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub n_losses: u64,

@@ -230,7 +230,7 @@ fn in_doubt_holds_are_bounded() {
 #[test]
 fn archived_holds_still_deduplicate_messages() {
     let mut harness = Harness::new(repaired(), 1_000);
-    let mut archive = BTreeMap::<String, String>::new();
+    let mut archive = SortedMap::<String, String>::new();
     let mut deliver = |harness: &mut Harness, input: AccountInput| {
         let entry = harness.account.archive_key(&input).and_then(|key| archive.get(&key));
         if let Some(entry) = entry {

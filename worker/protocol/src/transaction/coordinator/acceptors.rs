@@ -4,13 +4,12 @@
 //! it, so a participant that queries the acceptors reaches the same decision. After a crash, the
 //! coordinator recovers the votes by leading a ballot, just as a participant would.
 
-use std::collections::BTreeMap;
-
 use super::flight::Stage;
 use super::{
     Flight, Message, Name, Output, Phase, Termination, TraceKind, TxnCoordinator, TxnRecord, Vote,
     decided,
 };
+use crate::sorted::SortedMap;
 use crate::transaction::ballot::{self, Ballot};
 
 impl TxnCoordinator {
@@ -143,7 +142,7 @@ impl TxnCoordinator {
 
 /// The ballot that the coordinator is leading, and the attempt that awaits it.
 fn current_ballot<'a>(
-    flights: &'a mut BTreeMap<u64, Flight>,
+    flights: &'a mut SortedMap<u64, Flight>,
     record: &'a TxnRecord,
 ) -> Option<(u64, &'a Termination, &'a mut Ballot)> {
     let termination = record.termination.as_ref()?;

@@ -3,11 +3,10 @@
 //!
 //! This state is lost in a crash but must survive idle eviction, so it is serializable.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use serde::{Deserialize, Serialize};
 
 use crate::ids::Name;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::transaction::Decision;
 use crate::transaction::ballot::Ballot;
 use crate::transaction::message::Vote;
@@ -19,7 +18,7 @@ pub struct Flight {
     /// The epoch carried by this attempt's messages.
     pub(super) fence: u64,
     /// The votes so far, by leg.
-    pub(super) votes: BTreeMap<u64, Vote>,
+    pub(super) votes: SortedMap<u64, Vote>,
     /// What the attempt is waiting for before the decision.
     #[serde(default)]
     pub(super) stage: Stage,
@@ -31,18 +30,18 @@ pub struct Flight {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Stage {
     /// Votes. In Paxos Commit, tracks which acceptors have accepted each participant's vote.
-    Votes(BTreeMap<Name, BTreeSet<Name>>),
+    Votes(SortedMap<Name, SortedSet<Name>>),
     /// Three-phase commit: PRECOMMIT acknowledgments from these participants.
-    Precommits(BTreeSet<Name>),
+    Precommits(SortedSet<Name>),
     /// Three-phase commit, after a crash: state reports from the participants.
-    Reports(BTreeMap<Name, ParticipantState>),
+    Reports(SortedMap<Name, ParticipantState>),
     /// Paxos Commit: responses from a majority of the acceptors.
     Ballot(Ballot),
 }
 
 impl Default for Stage {
     fn default() -> Self {
-        Self::Votes(BTreeMap::new())
+        Self::Votes(SortedMap::new())
     }
 }
 
@@ -54,14 +53,14 @@ pub(super) struct Finishing {
     pub(super) outstanding: Vec<Name>,
     /// The participants that have responded. As in the paper, read at the start and written back at
     /// the end.
-    pub(super) acked: BTreeSet<Name>,
+    pub(super) acked: SortedSet<Name>,
     /// Whether an alarm started this attempt.
     pub(super) by_alarm: bool,
 }
 
 impl Flight {
     pub(super) fn voting(fence: u64) -> Self {
-        Self { fence, votes: BTreeMap::new(), stage: Stage::default(), finishing: None }
+        Self { fence, votes: SortedMap::new(), stage: Stage::default(), finishing: None }
     }
 
     /// Whether votes still count.

@@ -4,11 +4,10 @@
 //! out, which 3PC treats as a crash. A coordinator that restarts in this phase asks the
 //! participants instead of deciding from its log, because they may have decided without it.
 
-use std::collections::BTreeSet;
-
 use super::flight::Stage;
 use super::{Decision, Flight, Message, Name, Output, Phase, TraceKind, TxnCoordinator};
 use super::{backoff_ms, decided};
+use crate::sorted::SortedSet;
 use crate::transaction::three_phase::{self, ParticipantState};
 
 impl TxnCoordinator {
@@ -21,7 +20,7 @@ impl TxnCoordinator {
         self.record.next_attempt_at_ms = Some(now_ms + backoff_ms(2));
         let fence = self.record.fence;
         out.record(TraceKind::PrecommitRecorded { fence }, decided!("three_phase"));
-        let accounts: BTreeSet<Name> =
+        let accounts: SortedSet<Name> =
             self.record.legs.iter().map(|leg| leg.account.clone()).collect();
         let precommit = Message::Precommit { fence, attempt };
         out.to_participants

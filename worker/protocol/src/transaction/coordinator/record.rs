@@ -1,11 +1,10 @@
 //! The coordinator's durable state: its transaction log.
 
-use std::collections::BTreeSet;
-
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
 use crate::ids::{FencingToken, Name};
+use crate::sorted::SortedSet;
 use crate::table::{
     Cell,
     ColumnType::{Integer, Text},
@@ -95,7 +94,7 @@ pub struct TxnRecord {
     /// The coordinator's epoch, incremented on each recovery. Participants reject a lower one.
     pub fence: u64,
     /// The participants that have acknowledged the decision.
-    pub acked: BTreeSet<Name>,
+    pub acked: SortedSet<Name>,
     /// The number of attempts, including recoveries.
     pub attempts: u64,
     /// The number of retries since the decision.

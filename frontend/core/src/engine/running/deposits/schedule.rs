@@ -82,7 +82,9 @@ pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
         Cue::Move(other) | Cue::Exact(other) => Repeat::With(other),
         Cue::Line(actor, line) => match system.next_line(actor) {
             own if own == line || own.updates() && line.updates() => Repeat::With(Move::Run(actor)),
-            own @ (Operation::Claim | Operation::Renew) if own < line => Repeat::After(Move::Run(actor)),
+            own @ (Operation::Claim | Operation::Renew) if own < line => {
+                Repeat::After(Move::Run(actor))
+            }
             _ => Repeat::Skip,
         },
     }

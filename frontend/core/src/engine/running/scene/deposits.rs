@@ -6,8 +6,8 @@ mod report;
 
 use lessons::html::highlight::{JAVASCRIPT, line_html};
 
-use crate::engine::running::function::{Function, Operation};
 use crate::engine::running::deposits::{CLIENTS, Deposits};
+use crate::engine::running::function::{Function, Operation};
 use crate::engine::running::model::Model as _;
 use crate::engine::running::scene::{Control, PromptChoices, Report, SystemView};
 use crate::engine::running::{Actor, Fault, Gap, Guard, Move, Press, System};
@@ -21,7 +21,8 @@ impl Deposits {
             system.card(*actor, actor.is_client().then(|| self.next_line(*actor).name()))
         };
         let gaps = |actor| {
-            (0..self.function.operations.len()).map(move |before| self.pause_at(Gap { actor, before }))
+            (0..self.function.operations.len())
+                .map(move |before| self.pause_at(Gap { actor, before }))
         };
         SystemView {
             design: self.design(),
@@ -146,16 +147,14 @@ impl Deposits {
 
     fn during_fault(&self, repair: Move) -> Report {
         let text = match repair {
-            Move::Recover(client) if client.is_client() => {
-                match self.client(client).position {
-                    _ if self.lock.holder == Some(client) => match self.elapse() {
-                        Some(Move::Expire) => "Its lock will expire, so watch the other client.",
-                        _ => "Its lock outlasts a pause of this length.",
-                    },
-                    0 => "It holds no lock, and has read nothing.",
-                    _ => "It has lost its lock, and doesn't know.",
-                }
-            }
+            Move::Recover(client) if client.is_client() => match self.client(client).position {
+                _ if self.lock.holder == Some(client) => match self.elapse() {
+                    Some(Move::Expire) => "Its lock will expire, so watch the other client.",
+                    _ => "Its lock outlasts a pause of this length.",
+                },
+                0 => "It holds no lock, and has read nothing.",
+                _ => "It has lost its lock, and doesn't know.",
+            },
             Move::Heal(client) if self.conditions.is_halted(client) => "It is also paused.",
             Move::Heal(_) if self.design().has_lock() => {
                 "It keeps running, but can't acquire, renew or release a lock."

@@ -71,7 +71,10 @@ fn the_verdict_names_the_stale_writer_although_another_lock_expired_later() {
 fn a_pause_before_the_read_is_only_lucky() {
     let mut page = Page::open(Design::LOCK);
     page.click("Pause A before it reads").click("Resume A").says("only by luck");
-    assert_eq!(page.report().rating, Some((Function::of(Guard::Lock, false).listed_at(1), Rating::Lucky)));
+    assert_eq!(
+        page.report().rating,
+        Some((Function::of(Guard::Lock, false).listed_at(1), Rating::Lucky))
+    );
     page.click("Show the unlucky run").says("A paused, its lease expired");
     page.click("Pause A before it releases").click("Resume A").says("is safe, provided that");
 }

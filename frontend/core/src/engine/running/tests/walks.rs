@@ -6,13 +6,13 @@ use script::driver::Driver as _;
 use test_support::sweep;
 
 use super::{Page, oracle};
-use crate::engine::stage::Place;
 use crate::analysis::what_if;
 use crate::diagram::sequence;
 use crate::engine::running::scene::Rating;
 use crate::engine::running::{
     Actor, Design, Move, Player, Press, Record, Run, Settings, SystemView,
 };
+use crate::engine::stage::Place;
 use crate::playback::Tone;
 use crate::testing::stalls::Screen;
 use crate::testing::test_logs::random;
@@ -136,7 +136,8 @@ fn sweep_every_verdict_agrees_with_the_oracle_and_every_record_replays() {
             tones.insert((design == Design::Transfers, report.tone.class()));
             if let Some((line, Rating::Harmful)) = report.rating {
                 let place = Place::Gap { actor: "A".to_owned(), before: line };
-                let control = page.run.system().view().gaps.into_iter().find(|it| it.place == place);
+                let control =
+                    page.run.system().view().gaps.into_iter().find(|it| it.place == place);
                 let Press::Toggle(gap) = control.unwrap().press else { panic!("not a gap") };
                 let design = page.run.system().record.design;
                 let found = design.unlucky_moves(gap);

@@ -43,9 +43,12 @@ impl Deposits {
     }
 
     pub(super) fn with_advice(&self, report: Report) -> Report {
-        let rating = self
-            .only_pause()
-            .map(|gap| (self.function.listed_at(gap.before), self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
+        let rating = self.only_pause().map(|gap| {
+            (
+                self.function.listed_at(gap.before),
+                self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky),
+            )
+        });
         let report = Report { rating, ..report };
         match self.risk() {
             Some(fault) => self.with_warning(report, fault),

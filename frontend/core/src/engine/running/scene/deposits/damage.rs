@@ -53,7 +53,9 @@ impl Deposits {
         let report = Report {
             need: Some(Need::Fix(fixes)),
             offers: others.into_iter().map(offer).collect(),
-            rating: self.only_pause().map(|gap| (self.function.listed_at(gap.before), Rating::Harmful)),
+            rating: self
+                .only_pause()
+                .map(|gap| (self.function.listed_at(gap.before), Rating::Harmful)),
             entry: self.cell(),
             ..Report::new(Tone::Harm, &headline)
                 .because_of(self.story.cause.clone())

@@ -1,8 +1,8 @@
 //! Says why the clients have stopped.
 
 use super::place;
-use crate::engine::running::function::Operation;
 use crate::engine::running::deposits::{CLIENTS, Deposits, Failure, Luck, Safeguard, StopReason};
+use crate::engine::running::function::Operation;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;
 use crate::engine::running::scene::{Control, Need, Rating, Report};
@@ -320,6 +320,7 @@ impl Deposits {
             ),
         };
         let offers = vec![Control::new(label, Press::Replay(plan)).primary_if(true)];
-        Report { offers, rating: Some((self.function.listed_at(before), Rating::Lucky)), ..report }.because(risk)
+        Report { offers, rating: Some((self.function.listed_at(before), Rating::Lucky)), ..report }
+            .because(risk)
     }
 }

@@ -201,7 +201,9 @@ impl<'a> Books<'a> {
                     client.has_written_unlocked = true;
                 }
             }
-            RequestSent { operation, .. } => self.sent = operation.as_str().replace("apply", "add").parse().ok(),
+            RequestSent { operation, .. } => {
+                self.sent = operation.as_str().replace("apply", "add").parse().ok()
+            }
             // The watchdog's renewal is not a line.
             _ if self.sent == Some(Operation::Renew) && spec.guard == Guard::Watchdog => {}
             WriteRefused { presented, high_water_mark, .. }
@@ -221,7 +223,10 @@ impl<'a> Books<'a> {
                 self.has_outage_failed_line |= matches!(event.kind, ReplyFailed { .. });
                 let n_missed =
                     self.applied[client.read_at..].iter().filter(|it| it.0 != index).count();
-                if matches!(event.kind, ReplyFailed { .. }) && line == Operation::Write && n_missed > 0 {
+                if matches!(event.kind, ReplyFailed { .. })
+                    && line == Operation::Write
+                    && n_missed > 0
+                {
                     let read = client.read.iter().flatten().map(|it| self.amounts[it.0]).sum();
                     client.saved_by_outage.push((read, n_missed));
                 }
@@ -312,12 +317,14 @@ pub(super) fn checks(world: &World, record: &Record, spec: &Spec, tone: Tone) ->
         damage += &format!(": ${balance} instead of ${expected}");
     }
     let has = |line| spec.lines.contains(&line);
-    let (has_good_tokens, has_bad_tokens) =
-        (has(Operation::Claim) && !books.has_lost_storage, has(Operation::Claim) && books.has_lost_storage);
+    let (has_good_tokens, has_bad_tokens) = (
+        has(Operation::Claim) && !books.has_lost_storage,
+        has(Operation::Claim) && books.has_lost_storage,
+    );
     assert!(!has_bad_tokens || tone != Tone::Protection, "{record}");
-    let is_guarded = has_good_tokens || spec.guard == Guard::CompareAndSwap || !has(Operation::Acquire);
-    let has_used_key =
-        spec.has_keys && books.clients.iter().any(|it| it.n_lost_responses > 0);
+    let is_guarded =
+        has_good_tokens || spec.guard == Guard::CompareAndSwap || !has(Operation::Acquire);
+    let has_used_key = spec.has_keys && books.clients.iter().any(|it| it.n_lost_responses > 0);
     assert!(tone != Tone::Protection || is_guarded || has_used_key, "a lucky run: {record}");
     let guard = match (has(Operation::Acquire), has(Operation::Claim)) {
         (false, _) => "one object prevents",
@@ -540,7 +547,8 @@ pub(super) fn checks(world: &World, record: &Record, spec: &Spec, tone: Tone) ->
     }
     if let Some((index, position)) = books.pause {
         let (name, client, line) = (NAMES[index], &books.clients[index], spec.lines[position]);
-        let is_exposed = line == Operation::Write || line == Operation::Read && !has(Operation::Renew);
+        let is_exposed =
+            line == Operation::Write || line == Operation::Read && !has(Operation::Renew);
         let (next, is_safe) = (verb(line), is_guarded || !is_exposed);
         allow! { checks;
             "{name}'s {pause_s} s pause ended within the {ttl_s} s TTL"
