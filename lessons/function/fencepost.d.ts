@@ -71,8 +71,8 @@ declare module "fencepost" {
   export interface Lease {
     /** Waits for the lease, and returns its fencing token. */
     acquire(ttlMs: number, options?: AcquireOptions): Promise<number>;
-    /** Extends the lease. Throws `lost` if it has ended. */
-    renew(token: number, ttlMs: number): Promise<void>;
+    /** Extends the lease, and returns its token. Throws `lost` if it has ended. */
+    renew(token: number, ttlMs: number): Promise<number>;
     /** Ends the lease. Returns false if it had already ended. */
     release(token: number): Promise<boolean>;
   }
@@ -120,7 +120,7 @@ declare module "fencepost" {
   }
 
   /** A store of numbers by key, each with a version for compare-and-swap. */
-  export function resource<Key extends string>(values: Record<Key, number>, options?: { fenced?: boolean }): Resource<Key> & Readonly<Record<Key, number>>;
+  export function resource<Key extends string>(values: Record<Key, number>, options?: { fenced?: boolean }): Resource<Key> & Readonly<Record<Key | "revision", number>>;
 
   export interface Counter<Key> {
     /** Adds atomically, as `HINCRBY` does. */

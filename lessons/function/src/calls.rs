@@ -56,6 +56,9 @@ const fn call(
 /// The field by which a rule asks whether a row exists.
 pub const EXISTS: &str = "exists";
 
+/// The field by which a rule asks how many writes a resource has applied, as with etcd's revision.
+pub const REVISION: &str = "revision";
+
 /// The comparisons that a row's `where` can make, besides equality.
 pub const OPERATORS: [&str; 5] = ["not", "lt", "lte", "gt", "gte"];
 
@@ -75,7 +78,12 @@ const LEASE: &[Call] = &[
         "number",
         "Waits for the lease, and returns its fencing token.",
     ),
-    call("renew", &[TOKEN, TTL], "void", "Extends the lease. Throws `lost` if it has ended."),
+    call(
+        "renew",
+        &[TOKEN, TTL],
+        "number",
+        "Extends the lease, and returns its token. Throws `lost` if it has ended.",
+    ),
     call("release", &[TOKEN], "boolean", "Ends the lease. Returns false if it had already ended."),
 ];
 

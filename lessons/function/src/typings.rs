@@ -109,7 +109,12 @@ fn object(kind: Kind) -> String {
             "<Columns extends Record<string, unknown>>",
             " & Readonly<Columns> & { readonly exists: boolean }",
         ),
-        Kind::Resource | Kind::Counter => {
+        Kind::Resource => (
+            "Resource<Key>".to_owned(),
+            "<Key extends string>",
+            " & Readonly<Record<Key | \"revision\", number>>",
+        ),
+        Kind::Counter => {
             (format!("{kind:?}<Key>"), "<Key extends string>", " & Readonly<Record<Key, number>>")
         }
         Kind::Provider => (format!("{kind:?}"), "", " & Readonly<Record<string, number>>"),

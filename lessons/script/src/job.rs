@@ -115,8 +115,9 @@ pub struct Place {
 
 /// What a client's code has done between two steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Turn {
-    pub(crate) kind: JobTurn,
+pub struct Turn {
+    /// Whether the job goes on, stops or starts over.
+    pub kind: JobTurn,
     /// The condition under which it has stopped the job, or set out to start over.
     pub(crate) condition: Option<Span>,
     /// The `continue` or `throw` by which it gives up on this attempt or iteration.
@@ -251,7 +252,10 @@ impl<'a> Interpreter<'a> {
 
     /// Takes the result of the [next](Self::next) step, which only a request has, and runs the code
     /// that follows. Returns `None` if the client stays where it is, to send its request again.
-    pub(crate) fn advance(
+    ///
+    /// # Errors
+    /// Fails if that code has a mistake. The message starts with its line.
+    pub fn advance(
         self,
         run: &mut JobRun,
         outcome: Option<&Outcome>,

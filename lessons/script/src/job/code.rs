@@ -147,6 +147,14 @@ impl Code {
         self.sites.iter().any(|site| matches!(&site.kind, SiteKind::Wait(own) if **own == *call))
     }
 
+    /// Whether the source's line with this index has the `if` of a `return`, or of another exit.
+    pub fn has_condition(&self, line: usize) -> bool {
+        self.sites.iter().any(|site| {
+            matches!(site.kind, SiteKind::Exit(exit)
+                if exit.condition.is_some_and(|span| self.source_line(span) == line))
+        })
+    }
+
     /// The requests, sleeps, conditional exits and assertions that the user has written.
     pub(crate) fn sites(&self) -> impl Iterator<Item = &Site> {
         self.sites.iter().filter(|site| match &site.kind {
@@ -216,7 +224,10 @@ impl Code {
     /// The lines that have the clients' functions, each with its index in the source. The blank line
     /// between two functions is among them.
     pub fn listing(&self) -> Vec<(usize, &str)> {
-        let spans = Vec::from_iter(self.interpreters().flat_map(Interpreter::functions));
+        self.lines_of(&Vec::from_iter(self.interpreters().flat_map(Interpreter::functions)))
+    }
+
+    fn lines_of(&self, spans: &[Span]) -> Vec<(usize, &str)> {
         let is_in_function = |index: usize| {
             let last = |span: &Span| self.source_line(Span { start: span.end - 1, ..*span });
             spans.iter().any(|span| (self.source_line(*span)..=last(span)).contains(&index))
@@ -230,7 +241,12 @@ impl Code {
     }
 }
 
-impl Interpreter<'_> {
+impl<'a> Interpreter<'a> {
+    /// The part of the [listing](Code::listing) that this client can run.
+    pub fn listing(self) -> Vec<(usize, &'a str)> {
+        self.code.lines_of(&self.functions())
+    }
+
     /// The code of the client's functions, and of those that only a step can begin. A function that only
     /// passes arguments to another is left out.
     fn functions(self) -> Vec<Span> {

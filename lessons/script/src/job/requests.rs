@@ -67,7 +67,10 @@ fn send(object: NodeId, request: Request) -> Result<ClientCommand, String> {
 
 impl Code {
     /// The requests that store the objects' first values.
-    pub(crate) fn opening_requests(&self) -> Result<Vec<ClientCommand>, String> {
+    ///
+    /// # Errors
+    /// Fails if an object can't store one of its values.
+    pub fn opening_requests(&self) -> Result<Vec<ClientCommand>, String> {
         let mut commands = Vec::new();
         for (object, node) in self.model.objects.iter().zip(&self.nodes) {
             let mut requests = Vec::new();

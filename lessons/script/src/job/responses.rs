@@ -66,7 +66,7 @@ fn result(call: &str, reply: &Reply) -> Result<Value, Value> {
     Ok(match (call, reply) {
         ("release" | "unlock", _) => Value::Boolean(reply.code().is_success()),
         _ if !reply.code().is_success() => return Err(error(reply.outcome())),
-        ("acquire", Reply::Lease(LeaseReply::Granted { token, .. })) => number(token.get()),
+        (_, Reply::Lease(LeaseReply::Granted { token, .. })) => number(token.get()),
         (_, Reply::Resource(FenceReply::Value { value, version, .. })) => {
             let value = Value::Number(value.unwrap_or(0));
             Value::record([("value", value), ("version", number(*version))])

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use function::calls::{EXISTS, Kind};
+use function::calls::{EXISTS, Kind, REVISION};
 use function::{Error, Host, SiteKind, Value};
 use protocol::fence::Column;
 use protocol::invariant::{Field, Judge, RuleCode, StatedRule};
@@ -57,7 +57,9 @@ impl Code {
                 [CHARGED, CHARGES, protocol::provider::CHARGE].contains(&name)
                     || self.model.program.has_string(name)
             }
-            kind => declared.initial.contains_key(name) || kind == Kind::Row && name == EXISTS,
+            Kind::Row if name == EXISTS => true,
+            Kind::Resource if name == REVISION => true,
+            _ => declared.initial.contains_key(name),
         };
         is_known.then_some((self.nodes[object].clone(), name.try_into().ok()?))
     }

@@ -82,6 +82,9 @@ pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             "mark" => {
                 count(resource.marks.values().map(|mark| mark.high_water_mark).max().unwrap_or(0))
             }
+            "revision" if !resource.values.contains_key(field) => {
+                count(resource.values.values().map(|entry| entry.version).sum())
+            }
             key => resource
                 .values
                 .get(key)
