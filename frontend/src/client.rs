@@ -2,6 +2,7 @@
 
 pub(crate) mod transport;
 pub(crate) mod api;
+pub(crate) mod challenge;
 pub(crate) mod idle;
 pub(crate) mod known_request;
 mod lab_polling;

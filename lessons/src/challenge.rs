@@ -69,6 +69,10 @@ pub struct Challenge {
     /// checker's verdicts.
     #[serde(default)]
     pub right_fix: String,
+    /// The JSON of the [compiled models](script::compiler::preload) that its clients run, with and
+    /// without each fix. A two-phase commit challenge has none.
+    #[serde(default)]
+    pub models: Option<String>,
 }
 
 impl Challenge {

@@ -1,8 +1,8 @@
 //! Challenges: the learner chooses a schedule that breaks a protocol, then chooses a fix.
 //!
 //! A challenge is a small model with a goal. It steps the Worker's own state machines, and the
-//! [`Explorer`](crate::Explorer) finds its hints and the verdicts on its fixes. The text is in
-//! `lessons/challenges`.
+//! [`Explorer`](crate::Explorer) finds its hints and the verdicts on its fixes. The text and the lease
+//! challenges' TypeScript are in `lessons/challenges`.
 //!
 //! ```
 //! use model_checker::challenge::Attempt;

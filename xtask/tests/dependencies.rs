@@ -69,11 +69,10 @@ fn protocol_depends_only_on_serde_and_strum() {
 }
 
 #[test]
-fn the_model_checker_adds_only_a_hasher_to_protocol() {
-    check(
-        "model-checker",
-        &[&["model-checker", "protocol", "rustc-hash"], SERDE, SERDE_JSON, STRUM, MACROS],
-    );
+fn the_model_checker_adds_no_dependencies_to_script() {
+    let mut own = dependencies("model-checker");
+    dependencies("script").iter().for_each(|name| _ = own.remove(name));
+    assert_eq!(own, ["model-checker".to_owned()].into());
 }
 
 #[test]

@@ -25,7 +25,12 @@ fn main() {
         let scope = scope.clone();
         move |event: MessageEvent| {
             let text = event.data().as_string().unwrap_or_default();
-            if let Ok(request) = serde_json::from_str::<challenge::Request>(&text) {
+            if let Ok((request, models)) =
+                serde_json::from_str::<(challenge::Request, Option<String>)>(&text)
+            {
+                // If they are unreadable, the response says that a model is missing.
+                let models = models.and_then(|json| serde_json::from_str(&json).ok());
+                script::compiler::preload(models.unwrap_or_default());
                 return post(&scope, &challenge::respond(&request));
             }
             if let Ok(request) = serde_json::from_str::<script::search::Request>(&text) {

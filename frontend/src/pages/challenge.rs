@@ -24,7 +24,7 @@ use wasm_bindgen::JsValue;
 
 use crate::browser::history::{self, replace_url};
 use crate::browser::tab_title::set_title;
-use crate::client::api;
+use crate::client::challenge;
 use crate::loading::start_loading;
 use game::Game;
 use place::Place;
@@ -54,7 +54,7 @@ pub(super) async fn load(slug: String) -> Result<Challenge, String> {
     if !model_checker::challenge::SLUGS.contains(&slug.as_str()) {
         return Err("There is no challenge at this URL.".to_owned());
     }
-    api::json_file(&format!("/challenges/{slug}.json")).await.map_err(|error| error.to_string())
+    challenge::load(&slug).await.map_err(|error| error.to_string())
 }
 
 fn unavailable(problem: String) -> AnyView {

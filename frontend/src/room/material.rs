@@ -9,7 +9,7 @@ use room::{Round, Topic};
 
 use super::question::Question;
 use crate::client::api::{self, ApiError};
-use crate::client::lesson;
+use crate::client::{challenge, lesson};
 
 #[derive(Clone, Default)]
 pub(crate) struct Material {
@@ -61,7 +61,7 @@ impl Material {
             return Ok(());
         }
         if is_challenge(slug) {
-            self.challenges.push(api::json_file(&lesson_file(slug)).await?);
+            self.challenges.push(challenge::load(slug).await?);
             return Ok(());
         }
         match api::file(&lesson_file(slug)).await {

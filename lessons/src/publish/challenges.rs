@@ -1,5 +1,8 @@
 //! Parses and renders the challenges' text. `docs/writing-a-challenge.md` describes the format.
 
+use std::fs;
+use std::path::Path;
+
 use super::markdown::Renderer;
 use super::{Problems, front_matter};
 use crate::catalog::Entry;
@@ -85,6 +88,7 @@ fn read(
     if fixes.iter().all(|fix| fix.id != right_fix) {
         return Err(format!("right_fix is `{right_fix}`, but no fix has that ID"));
     }
+    let models = (topic == Topic::Leases).then(|| compiled_models(slug, &fixes)).transpose()?;
     let summary =
         ChallengeSummary { slug: slug.to_owned(), title, topic, goal, lesson, lesson_title };
     let challenge = Challenge {
@@ -98,8 +102,25 @@ fn read(
         fix_prompt,
         fixes,
         right_fix,
+        models,
     };
     Ok((challenge, notes))
+}
+
+/// The JSON of `models/SLUG.ts`, and of `models/SLUG.FIX.ts` for each fix that changes the clients.
+fn compiled_models(slug: &str, fixes: &[Fix]) -> Result<String, String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges/models");
+    let fixed = fixes.iter().map(|fix| format!("{slug}.{}.ts", fix.id));
+    let names = fixed.filter(|name| folder.join(name).exists()).chain([format!("{slug}.ts")]);
+    let mut models = Vec::new();
+    for name in names {
+        let source = fs::read_to_string(folder.join(&name)).map_err(|error| error.to_string());
+        let script = source.and_then(|text| script::parse(&text).map_err(|it| it.to_string()));
+        models.extend(
+            script.map_err(|problem| format!("models/{name}: {problem}"))?.compiled_models(),
+        );
+    }
+    serde_json::to_string(&models).map_err(|error| error.to_string())
 }
 
 /// Parses a section that has the heading `Fix ID: Title`, a `diff` block and an explanation.

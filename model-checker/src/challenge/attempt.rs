@@ -3,7 +3,8 @@
 use core::fmt;
 use std::sync::Arc;
 
-use super::game::{Definition, Game};
+use super::game::Definition;
+use super::lease::LeaseGame;
 use super::play::{Playable, ReplayEnd};
 use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View, commit, lease};
 
@@ -20,9 +21,10 @@ impl Attempt {
     /// Plays `moves` from the start. To undo, pass one move fewer.
     ///
     /// # Errors
-    /// If the challenge or the fix is unknown, a move is illegal, or there are too many moves.
+    /// If the challenge or the fix is unknown, a move is illegal, or there are too many moves. In a
+    /// browser, a lease challenge also needs its models to be [preloaded](script::compiler::preload).
     pub fn new(slug: &str, fix: Option<&str>, moves: &[String]) -> Result<Self, Error> {
-        let game = find(slug)?.build(fix)?;
+        let game = build(slug, fix)?;
         if moves.len() > MOVES_MAX {
             return Err(Error::TooManyMoves(moves.len()));
         }
@@ -37,7 +39,7 @@ impl Attempt {
     /// If the fix is unknown, or [`Self::new`] rejects the attack on the original code.
     pub fn adapted(slug: &str, fix: &str, attack: &[String]) -> Result<Self, Error> {
         let original = Self::new(slug, None, attack)?.game.responses(attack);
-        let game = find(slug)?.build(Some(fix))?;
+        let game = build(slug, Some(fix))?;
         let moves = game.adapt(attack);
         let mut pairs = game.responses(&moves).into_iter().zip(original);
         let stopped_at = pairs.find_map(|((index, new), (_, old))| (new != old).then_some(index));
@@ -84,7 +86,7 @@ impl fmt::Debug for Attempt {
 /// # Errors
 /// If the challenge or the fix is unknown.
 pub fn verdict(slug: &str, fix: &str) -> Result<FixVerdict, Error> {
-    Ok(find(slug)?.build(Some(fix))?.verdict())
+    Ok(build(slug, Some(fix))?.verdict())
 }
 
 /// Returns the IDs of a challenge's fixes, in display order.
@@ -92,37 +94,19 @@ pub fn verdict(slug: &str, fix: &str) -> Result<FixVerdict, Error> {
 /// # Errors
 /// If the challenge is unknown.
 pub fn fixes(slug: &str) -> Result<Vec<&'static str>, Error> {
-    Ok(find(slug)?.fix_ids())
+    let lease = find(&lease::CHALLENGES, slug).map(Definition::fix_ids);
+    lease.or_else(|_| find(&commit::CHALLENGES, slug).map(Definition::fix_ids))
 }
 
-/// A [`Definition`] of either model.
-trait Entry {
-    fn fix_ids(&self) -> Vec<&'static str>;
-    fn build(&self, fix: Option<&str>) -> Result<Arc<dyn Playable>, Error>;
+fn build(slug: &str, fix: Option<&str>) -> Result<Arc<dyn Playable>, Error> {
+    Ok(match find(&lease::CHALLENGES, slug) {
+        Ok(lease) => Arc::new(LeaseGame::new(lease.with_fix(fix)?, &(lease.flawed)())?),
+        Err(_) => Arc::new(find(&commit::CHALLENGES, slug)?.with_fix(fix)?),
+    })
 }
 
-impl<G: Game + Send + Sync> Entry for Definition<G> {
-    fn fix_ids(&self) -> Vec<&'static str> {
-        self.fixes.iter().map(|(id, _)| *id).collect()
-    }
-
-    fn build(&self, fix: Option<&str>) -> Result<Arc<dyn Playable>, Error> {
-        let mut game = (self.flawed)();
-        if let Some(fix) = fix {
-            let found = self.fixes.iter().find(|(id, _)| *id == fix);
-            let (_, apply) = found.ok_or_else(|| Error::UnknownFix(fix.to_owned()))?;
-            apply(&mut game);
-        }
-        Ok(Arc::new(game))
-    }
-}
-
-fn find(slug: &str) -> Result<&'static dyn Entry, Error> {
-    if let Some(definition) = lease::CHALLENGES.iter().find(|known| known.slug == slug) {
-        return Ok(definition);
-    }
-    match commit::CHALLENGES.iter().find(|known| known.slug == slug) {
-        Some(definition) => Ok(definition),
-        None => Err(Error::UnknownChallenge(slug.to_owned())),
-    }
+fn find<G>(all: &'static [Definition<G>], slug: &str) -> Result<&'static Definition<G>, Error> {
+    all.iter()
+        .find(|known| known.slug == slug)
+        .ok_or_else(|| Error::UnknownChallenge(slug.to_owned()))
 }

@@ -16,6 +16,8 @@ pub enum Error {
     UnknownChallenge(String),
     /// The challenge has no fix with this ID.
     UnknownFix(String),
+    /// The challenge's TypeScript did not load, for this reason.
+    Model(String),
     /// The number of moves exceeds [`MOVES_MAX`].
     TooManyMoves(usize),
     /// A move is unknown, or not enabled at its position.
@@ -36,6 +38,7 @@ impl fmt::Display for Error {
             Self::UnknownFix(id) => {
                 write!(f, "This challenge has no fix named {}. Choose another fix.", quoted(id))
             }
+            Self::Model(problem) => write!(f, "This challenge's code can't run: {problem}."),
             Self::TooManyMoves(n_moves) => write!(
                 f,
                 "This attempt has {n_moves} moves, and the limit is {MOVES_MAX}. Start over."

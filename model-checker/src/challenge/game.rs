@@ -4,7 +4,7 @@ use core::fmt::Display;
 use core::hash::Hash;
 pub(super) use protocol::provider::dollars;
 
-use super::{Actor, Choice};
+use super::{Actor, Choice, Error};
 use crate::replay::Replay;
 
 /// A model whose transitions a learner chooses.
@@ -97,6 +97,22 @@ pub(super) struct Definition<G: 'static> {
     pub(super) slug: &'static str,
     pub(super) flawed: fn() -> G,
     pub(super) fixes: &'static [Fix<G>],
+}
+
+impl<G> Definition<G> {
+    pub(super) fn fix_ids(&self) -> Vec<&'static str> {
+        self.fixes.iter().map(|(id, _)| *id).collect()
+    }
+
+    pub(super) fn with_fix(&self, fix: Option<&str>) -> Result<G, Error> {
+        let mut game = (self.flawed)();
+        if let Some(fix) = fix {
+            let found = self.fixes.iter().find(|(id, _)| *id == fix);
+            let (_, apply) = found.ok_or_else(|| Error::UnknownFix(fix.to_owned()))?;
+            apply(&mut game);
+        }
+        Ok(game)
+    }
 }
 
 /// A fix's ID, and its change to the flawed model.

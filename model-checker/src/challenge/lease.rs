@@ -1,10 +1,12 @@
-//! The lease challenges' model: clients run short programs against a lease authority and a ledger.
+//! The lease challenges: a model's clients call a lease authority and a ledger, and a win breaks the
+//! model's rule.
 //!
-//! A move runs one line, including its request and response. Time passes only when the learner lets
-//! the lease expire, and then it advances by one TTL.
+//! A move takes a client's next step, including its request and response. Time passes only when the
+//! learner lets the lease expire.
 
 mod actors;
 mod catalog;
+mod clients;
 mod miss;
 mod script;
 mod services;
@@ -12,98 +14,47 @@ mod system;
 
 use core::fmt;
 
+use ::script::Script;
+use ::script::job::Interpreter;
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 
 use super::game::{Game, budget_note, describe_bounds, dollars};
-use super::{Actor, Choice, MoveKind};
+use super::{Actor, Choice, Error, MoveKind};
 use crate::replay::Replay;
 pub(super) use catalog::CHALLENGES;
+use clients::Steps;
 use services::AuthorityCode;
-use system::State;
+use system::{Damage, State};
 
-/// The client names, by index.
+/// The names of a model's clients, by index.
 const CLIENTS: [&str; 3] = ["A", "B", "C"];
-const LEASE: &str = "ledger-lock";
-const OPENING_BALANCE: i64 = 100;
+/// The names of a model's objects.
+const LEASE: &str = "lock";
+const LEDGER: &str = "ledger";
 
 /// A lease challenge, with or without a fix.
-pub(super) struct LeaseGame {
+pub(super) struct Design {
+    /// The TypeScript, which has the clients and the rule.
+    model: &'static str,
     lease: LeaseRules,
     fence: FenceRules,
-    ttl_minutes: u64,
-    programs: Vec<Program>,
-    /// The line that the fix added to the programs.
-    added: Option<Line>,
     /// The moves that are played before the learner's first.
     opening: &'static [Move],
+    /// The clients that never pause until their lease expires.
+    punctual: &'static [usize],
     n_expiries: u8,
+    /// How many responses to A's write can be dropped.
     n_drops: u8,
-    goal: Goal,
     authority_code: Option<AuthorityCode>,
 }
 
-/// A client's code. A rejected request stops the client, unless it retries.
-struct Program {
-    lines: Vec<Line>,
-    /// What the client adds to the balance.
-    delta: i64,
-    /// Whether the client can pause until its lease expires.
-    can_pause: bool,
-    /// Whether the client resends a write after a timeout, and starts over after a rejection.
-    retries: bool,
-    write: WriteOption,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Line {
-    /// Repeats until the lease is granted.
-    Acquire,
-    Claim,
-    Read,
-    /// Reads again, and stops if the balance has changed.
-    Reread,
-    /// Stops if the lease has expired by the client's clock.
-    CheckClock,
-    Renew,
-    Write,
-    Release,
-}
-
-impl Line {
-    fn word(self) -> &'static str {
-        match self {
-            Self::Acquire => "acquire",
-            Self::Claim => "claim",
-            Self::Read => "read",
-            Self::Reread | Self::CheckClock => "check",
-            Self::Renew => "renew",
-            Self::Write => "write",
-            Self::Release => "release",
-        }
-    }
-}
-
-/// What a write carries besides the value and the token.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum WriteOption {
-    Nothing,
-    /// The version that the client read (compare-and-swap).
-    Version,
-    /// One idempotency key for all attempts.
-    SameKey,
-    /// A new idempotency key for each attempt.
-    NewKey,
-}
-
-#[derive(Clone, Copy)]
-enum Goal {
-    /// The balance omits an update that the ledger applied.
-    LoseAnyUpdate,
-    /// The balance omits this client's update, which the ledger applied.
-    LoseUpdateOf(usize),
-    /// The balance includes an update twice.
-    RepeatUpdate,
+/// A design whose model is compiled.
+pub(super) struct LeaseGame {
+    design: Design,
+    model: Script,
+    /// The steps of each client.
+    steps: Vec<Steps>,
 }
 
 /// A move. Each number is a client's index.
@@ -125,38 +76,40 @@ impl fmt::Display for Move {
     }
 }
 
-impl Program {
-    /// Names the client's update: `$20 deposit`.
-    fn update(&self) -> String {
-        let kind = if self.delta < 0 { "charge" } else { "deposit" };
-        format!("{} {kind}", dollars(self.delta.abs()))
-    }
-}
-
 impl LeaseGame {
-    /// The line that the client runs next, or `None` if it has ended.
-    fn next_line(&self, state: &State, client: usize) -> Option<Line> {
-        self.programs[client].lines.get(state.clients[client].position?).copied()
+    /// `flawed` is the same challenge without a fix.
+    pub(super) fn new(design: Design, flawed: &Design) -> Result<Self, Error> {
+        let parse = |source| ::script::parse(source).map_err(|error| Error::Model(error.problem));
+        let model = parse(design.model)?;
+        let original = (design.model != flawed.model).then(|| parse(flawed.model)).transpose()?;
+        let steps = Steps::of_each(&model, original.as_ref().unwrap_or(&model));
+        Ok(Self { design, model, steps })
     }
 
-    /// The client whose update is lost or repeated, as the goal requires.
-    fn victim(&self, state: &State) -> Option<usize> {
-        let is_lost = |client: usize| state.has_lost_update(client);
-        (0..self.programs.len()).find(|client| match self.goal {
-            Goal::LoseAnyUpdate => is_lost(*client),
-            Goal::LoseUpdateOf(victim) => *client == victim && is_lost(victim),
-            Goal::RepeatUpdate => state.updates[*client] > 1,
-        })
+    fn interpreter(&self, client: usize) -> Interpreter<'_> {
+        let variant = self.model.default_variant();
+        self.model
+            .interpreter(variant, CLIENTS[client])
+            .expect("a model names its clients in order")
+    }
+
+    fn n_clients(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// The title of the rule that a win breaks.
+    fn rule(&self) -> &str {
+        &self.interpreter(0).code.model.rules[0].title
     }
 
     fn expiry_note(&self, state: &State) -> String {
         match state.holder() {
-            _ if state.n_expiries == self.n_expiries => "no pauses left".to_owned(),
+            _ if state.n_expiries == self.design.n_expiries => "no pauses left".to_owned(),
             None => "no client holds the lease".to_owned(),
-            Some(holder) if !self.programs[holder].can_pause => {
+            Some(holder) if self.design.punctual.contains(&holder) => {
                 format!("{} always finishes in time", CLIENTS[holder])
             }
-            Some(_) => match self.n_expiries - state.n_expiries {
+            Some(_) => match self.design.n_expiries - state.n_expiries {
                 1 => "1 pause left".to_owned(),
                 n_left => format!("{n_left} pauses left"),
             },
@@ -169,29 +122,28 @@ impl Game for LeaseGame {
     type Move = Move;
 
     fn start(&self) -> State {
-        self.opening.iter().fold(State::new(self), |state, next| self.play(&state, *next))
+        self.design.opening.iter().fold(State::new(self), |state, next| self.play(&state, *next))
     }
 
     fn is_unfenced(&self) -> bool {
-        self.fence.guard == Guard::None
+        self.design.fence.guard == Guard::None
     }
 
     fn offered(&self, _state: &State) -> Vec<Move> {
-        let clients = 0..self.programs.len();
-        let retrying = clients.clone().filter(|client| self.programs[*client].retries);
-        let drops = retrying.map(Move::DropResponse);
-        clients.map(Move::Run).chain([Move::Expire]).chain(drops).collect()
+        let drop = (self.design.n_drops > 0).then_some(Move::DropResponse(0));
+        (0..self.n_clients()).map(Move::Run).chain([Move::Expire]).chain(drop).collect()
     }
 
     fn is_enabled(&self, state: &State, offered: Move) -> bool {
         match offered {
-            Move::Run(client) => self.next_line(state, client).is_some(),
+            Move::Run(client) => !state.clients[client].job.has_ended(),
             Move::DropResponse(client) => {
-                state.n_drops < self.n_drops && self.next_line(state, client) == Some(Line::Write)
+                state.n_drops < self.design.n_drops
+                    && self.place(state, client).is_some_and(|place| place.call == "write")
             }
             Move::Expire => {
-                state.n_expiries < self.n_expiries
-                    && state.holder().is_some_and(|holder| self.programs[holder].can_pause)
+                state.n_expiries < self.design.n_expiries
+                    && state.holder().is_some_and(|holder| !self.design.punctual.contains(&holder))
             }
         }
     }
@@ -201,15 +153,15 @@ impl Game for LeaseGame {
     }
 
     fn is_won(&self, state: &State) -> bool {
-        self.victim(state).is_some()
+        state.breaks_rule
     }
 
     fn is_finished(&self, state: &State) -> bool {
-        (0..self.programs.len()).all(|client| self.next_line(state, client).is_none())
+        state.clients.iter().all(|client| client.job.has_ended())
     }
 
     fn wrong_damage(&self, state: &State) -> Option<String> {
-        miss::wrong_damage(self, state)
+        miss::wrong_damage(state)
     }
 
     fn explain_miss(&self, moves: &[Move], states: &[State]) -> Option<String> {
@@ -219,41 +171,37 @@ impl Game for LeaseGame {
     fn responses(&self, state: &State, enabled: Move) -> Option<Vec<&'static str>> {
         let transition = self.transition(state, enabled);
         let Some(execution) = transition.execution else { return Some(Vec::new()) };
-        let has_stopped = transition.after.clients[execution.client].position.is_none();
-        (has_stopped || self.added != Some(execution.line)).then(|| vec![execution.outcome.kind()])
+        let has_stopped = transition.after.clients[execution.client].has_given_up;
+        (has_stopped || !self.runs_added_line(state, enabled))
+            .then(|| vec![execution.outcome.kind()])
     }
 
     fn runs_added_line(&self, state: &State, enabled: Move) -> bool {
-        matches!(enabled, Move::Run(client) if self.next_line(state, client) == self.added)
+        let Move::Run(client) = enabled else { return false };
+        self.place(state, client).is_some_and(|place| self.steps[client].is_added(place.line))
     }
 
     fn choice(&self, state: &State, offered: Move) -> Choice {
-        let (label, actor, note) = match offered {
+        let (label, actor, note, kind) = match offered {
             Move::Run(client) => {
-                let name = CLIENTS[client];
-                let has_ended = self.next_line(state, client).is_none();
-                let end =
-                    if state.clients[client].position.is_some() { "finished" } else { "gave up" };
-                let note = has_ended.then(|| end.to_owned());
-                (format!("Run {name}'s next line"), Some(name.to_owned()), note)
+                let (name, place) = (CLIENTS[client], self.place(state, client));
+                let end = if state.clients[client].has_given_up { "gave up" } else { "finished" };
+                let note = place.is_none().then(|| end.to_owned());
+                let line = place.map(|place| clients::word(place.call).to_owned());
+                let kind = MoveKind::Step { client: name.to_owned(), line };
+                (format!("Run {name}'s next line"), Some(name.to_owned()), note, kind)
             }
             Move::DropResponse(client) => {
                 let label = format!("Run {}'s write and drop the response", CLIENTS[client]);
-                (label, None, Some(budget_note(self.n_drops - state.n_drops, self.n_drops)))
+                let note = budget_note(self.design.n_drops - state.n_drops, self.design.n_drops);
+                (label, None, Some(note), MoveKind::Other)
             }
             Move::Expire => {
-                ("Let the lease expire".to_owned(), None, Some(self.expiry_note(state)))
+                let kind = MoveKind::Pause(state.holder().map(|it| CLIENTS[it].to_owned()));
+                ("Let the lease expire".to_owned(), None, Some(self.expiry_note(state)), kind)
             }
         };
         let is_enabled = self.is_enabled(state, offered);
-        let kind = match offered {
-            Move::Run(client) => MoveKind::Step {
-                client: CLIENTS[client].to_owned(),
-                line: self.next_line(state, client).map(|line| line.word().to_owned()),
-            },
-            Move::Expire => MoveKind::Pause(state.holder().map(|it| CLIENTS[it].to_owned())),
-            Move::DropResponse(_) => MoveKind::Other,
-        };
         Choice { id: offered.to_string(), label, actor, is_enabled, note, kind }
     }
 
@@ -262,7 +210,7 @@ impl Game for LeaseGame {
     }
 
     fn services(&self) -> Vec<Actor> {
-        services::describe(self)
+        services::describe(&self.design)
     }
 
     fn replay(&self, moves: &[Move]) -> Replay {
@@ -274,37 +222,31 @@ impl Game for LeaseGame {
     }
 
     fn damage(&self, state: &State) -> String {
-        let Some(victim) = self.victim(state) else { return String::new() };
-        let written = self.programs.iter().zip(state.has_written).filter(|(_, has)| *has);
-        let expected = OPENING_BALANCE + written.map(|(program, _)| program.delta).sum::<i64>();
-        let fate = if state.updates[victim] == 0 { "is lost" } else { "was applied twice" };
+        let Some(Damage { client, is_lost }) = state.damage() else { return String::new() };
         format!(
-            "{}'s {} {fate}: the balance is {}, and should be {}.",
-            CLIENTS[victim],
-            self.programs[victim].update(),
+            "{}'s {} {}: the balance is {}, and should be {}.",
+            CLIENTS[client],
+            state.clients[client].update(),
+            if is_lost { "is lost" } else { "was applied twice" },
             dollars(state.balance()),
-            dollars(expected)
+            dollars(state.expected_balance())
         )
     }
 
     fn guarantee(&self, _state: &State) -> String {
-        match self.goal {
-            Goal::LoseAnyUpdate => "No update is lost.".to_owned(),
-            Goal::LoseUpdateOf(victim) => format!("{}'s update isn't lost.", CLIENTS[victim]),
-            Goal::RepeatUpdate => "No update is applied twice.".to_owned(),
-        }
+        format!("{}.", self.rule())
     }
 
     fn ledger_harm(&self, state: &State) -> Option<String> {
-        let victim = self.victim(state).filter(|_| matches!(self.goal, Goal::RepeatUpdate))?;
-        Some(format!("{} applied twice", self.programs[victim].update()))
+        let Damage { client, .. } = state.damage().filter(|damage| !damage.is_lost)?;
+        Some(format!("{} applied twice", state.clients[client].update()))
     }
 
     fn bounds(&self) -> String {
         let budgets = [
-            (self.n_expiries, "lease expiry", "lease expiries"),
-            (self.n_drops, "dropped response", "dropped responses"),
+            (self.design.n_expiries, "lease expiry", "lease expiries"),
+            (self.design.n_drops, "dropped response", "dropped responses"),
         ];
-        describe_bounds(&format!("{} clients", self.programs.len()), &budgets)
+        describe_bounds(&format!("{} clients", self.n_clients()), &budgets)
     }
 }

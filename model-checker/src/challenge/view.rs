@@ -41,12 +41,14 @@ pub struct Actor {
     pub name: String,
     /// The code that the actor runs.
     pub code: Vec<CodeLine>,
+    /// Whether that is the source of a model's functions. Otherwise, it is pseudocode.
+    pub is_typescript: bool,
 }
 
 /// A line of an actor's code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodeLine {
-    /// Pseudocode, which may be indented.
+    /// The code, which may be indented.
     pub text: String,
     /// The line's latest result: "$100".
     pub comment: Option<String>,

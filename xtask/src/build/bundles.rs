@@ -31,6 +31,8 @@ const SOURCES: &[&str] = &[
     "frontend/site/templates/partials/not_found.html",
     "frontend/src",
     "lessons/Cargo.toml",
+    "lessons/challenges/models",
+    "lessons/function",
     "lessons/scenes",
     "lessons/script",
     "lessons/src",

@@ -4,6 +4,7 @@
 //! between. Responses are cached, which makes Undo instant.
 
 use leptos::prelude::*;
+use lessons::challenge::Challenge;
 use model_checker::challenge::{Request, Response};
 
 use crate::client::searcher::Searcher;
@@ -18,8 +19,9 @@ pub(crate) struct Checker {
 }
 
 impl Checker {
-    /// Creates a checker that keeps fetching the response to `wanted`.
-    pub(crate) fn new(wanted: Memo<Option<Request>>) -> Self {
+    /// Creates a checker that keeps fetching the response to `wanted`, which is about `challenge`.
+    pub(crate) fn new(challenge: &Challenge, wanted: Memo<Option<Request>>) -> Self {
+        let models = challenge.models.clone();
         let checker = Self {
             responses: RwSignal::new(Vec::new()),
             failure: RwSignal::new(None),
@@ -31,7 +33,7 @@ impl Checker {
             if let Some(request) = wanted.get()
                 && is_idle
                 && checker.response(&request).is_none()
-                && let Err(problem) = checker.send(request)
+                && let Err(problem) = checker.send(request, models.as_deref())
             {
                 checker.failure.set(Some(problem));
             }
@@ -50,8 +52,9 @@ impl Checker {
         self.failure.set(None);
     }
 
-    fn send(self, request: Request) -> Result<(), String> {
-        let text = serde_json::to_string(&request).map_err(|error| error.to_string())?;
+    /// The Web Worker has no compiler, so the request goes with the challenge's compiled `models`.
+    fn send(self, request: Request, models: Option<&str>) -> Result<(), String> {
+        let text = serde_json::to_string(&(&request, models)).map_err(|error| error.to_string())?;
         if self.searcher.with_value(Option::is_none) {
             let searcher = Searcher::start(move |message| self.receive(message))?;
             self.searcher.set_value(Some(searcher));

@@ -96,7 +96,7 @@ impl Game {
             Place { screen: Screen::Attack, .. } => Vec::new(),
             Place { attack, .. } => first_win(&slug(), [attack, record.best.get()]),
         });
-        let checker = Checker::new(request);
+        let checker = Checker::new(&challenge, request);
         let response = move || checker.response(&request.get()?);
         let replayed = Memo::new(move |_| {
             let Response::Verdict(FixVerdict::Holds { .. }) = response()? else { return None };

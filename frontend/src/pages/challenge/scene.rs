@@ -3,6 +3,7 @@
 use frontend_core::playback::{Names, Playback};
 use frontend_core::stage::{Act, Control, Line, Listing, Marker, Scene};
 use leptos::prelude::*;
+use lessons::html::highlight::{JAVASCRIPT, line_html};
 use model_checker::challenge::{Actor, Attempt, Choice, CodeLine, MoveKind, View};
 use script::runner::delivery::held_messages;
 
@@ -47,10 +48,12 @@ pub(in crate::pages) fn listings(view: &View, names: &Names) -> Vec<Listing> {
                 .badge(&actor.id)
                 .map_or_else(Marker::unnamed, |it| Marker::new(it.letter, Some(it.color)))
         };
+        let keywords = if actor.is_typescript { JAVASCRIPT } else { &[] };
         let line = |line: &CodeLine| Line {
+            html: line_html(&line.text, keywords),
             markers: Vec::from_iter(line.is_current.then(marker)),
             result: line.comment.clone(),
-            ..Line::of_pseudocode(&line.text)
+            ..Line::default()
         };
         Listing::new(&actor.name, actor.code.iter().map(line).collect())
     };

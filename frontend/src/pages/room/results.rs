@@ -1,5 +1,6 @@
 //! The room's results, for a host: the hardest questions, and the export.
 
+use frontend_core::stops::is_challenge;
 use leptos::prelude::*;
 use room::presentation::Win;
 use room::{ClientMessage, Round};
@@ -47,12 +48,13 @@ pub(super) fn download_on_arrival(connection: RoomConnection) {
 async fn export(rounds: &[Round], wins: &[Win]) -> Result<String, String> {
     let mut material = Material::for_rounds(rounds).await.map_err(|error| error.to_string())?;
     let mut scores = csv::Scores::new();
-    for win in wins {
+    for win in wins.iter().filter(|win| is_challenge(win.challenge.as_str())) {
+        // Checking a win runs its challenge's models.
+        let slug = win.challenge.as_str();
+        material.load(slug).await.map_err(|error| error.to_string())?;
         let score = load!(challenge, standings::score => fn(&Win) -> Option<usize>).await;
         let score = score.map_err(|_| "The code that checks wins did not load. Try again.")?;
         if let Some(n_moves) = score(win) {
-            let slug = win.challenge.as_str();
-            material.load(slug).await.map_err(|error| error.to_string())?;
             scores.entry(slug).or_default().push(n_moves);
         }
     }

@@ -68,7 +68,7 @@ fn app(game: &CommitGame, state: &State) -> Actor {
         let comment = (!is_current).then(|| "sent".to_owned());
         code.push(CodeLine { text: retry_line(game), comment, is_current });
     }
-    Actor { id: APP.to_owned(), name: APP.to_owned(), code }
+    Actor { id: APP.to_owned(), name: APP.to_owned(), code, is_typescript: false }
 }
 
 fn coordinator(game: &CommitGame, state: &State, events: &[Event]) -> Actor {
@@ -100,6 +100,7 @@ fn coordinator(game: &CommitGame, state: &State, events: &[Event]) -> Actor {
         id: TRANSACTIONS[0].to_owned(),
         name: "Coordinator".to_owned(),
         code: code(&game.coordinator_code, current, comment),
+        is_typescript: false,
     }
 }
 
@@ -119,6 +120,7 @@ fn participant(game: &CommitGame, state: &State, events: &[Event], account: usiz
         id: ACCOUNTS[account].to_owned(),
         name: NAMES[account].to_owned(),
         code: code(&game.participant_code, current, comment),
+        is_typescript: false,
     }
 }
 

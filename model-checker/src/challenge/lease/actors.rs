@@ -1,79 +1,44 @@
-//! Each client's code, with its results so far.
+//! Each client's functions, with their results so far.
 
-use protocol::fence::{FenceReply, Guard};
+use std::collections::BTreeMap;
+
+use protocol::fence::FenceReply;
 use protocol::lease::LeaseReply;
 
 use super::system::{Execution, Outcome, State};
-use super::{CLIENTS, LeaseGame, Line, Move, Program, WriteOption};
+use super::{CLIENTS, LeaseGame, Move};
 use crate::challenge::game::dollars;
 use crate::challenge::{Actor, CodeLine};
 
-/// The handlers below the write of a client that retries.
-const RETRY_HANDLERS: [&str; 2] = ["  on timeout: send it again", "  on rejection: start over"];
-
 pub(super) fn describe(game: &LeaseGame, moves: &[Move]) -> Vec<Actor> {
-    let mut comments: Vec<Vec<Option<String>>> =
-        game.programs.iter().map(|program| vec![None; program.lines.len()]).collect();
+    // Each client's results, by line.
+    let mut comments = vec![BTreeMap::new(); game.n_clients()];
     let mut state = State::new(game);
-    for next in game.opening.iter().chain(moves) {
+    for next in game.design.opening.iter().chain(moves) {
         let transition = game.transition(&state, *next);
         state = transition.after;
-        if let Some(Execution { client, position, outcome, .. }) = transition.execution {
+        if let Some(Execution { client, place, outcome, .. }) = transition.execution {
             // A client that starts over leaves its earlier results behind.
-            comments[client][position..].fill(None);
-            comments[client][position] = Some(comment(&outcome, &state));
+            comments[client].retain(|line, _| *line < place.line);
+            comments[client].insert(place.line, comment(&outcome, &state));
         }
     }
-    let actor = |(client, comments): (usize, Vec<Option<String>>)| Actor {
-        id: CLIENTS[client].to_owned(),
-        name: format!("Client {}", CLIENTS[client]),
-        code: code(game, &game.programs[client], state.clients[client].position, comments),
+    let actor = |(client, mut comments): (usize, BTreeMap<usize, String>)| {
+        let current = game.place(&state, client).map(|place| place.line);
+        let line = |(index, text): (usize, &str)| CodeLine {
+            text: text.to_owned(),
+            comment: comments.remove(&index),
+            is_current: current == Some(index),
+        };
+        let listing = game.interpreter(client).listing().into_iter();
+        Actor {
+            id: CLIENTS[client].to_owned(),
+            name: format!("Client {}", CLIENTS[client]),
+            code: listing.filter(|(_, text)| !text.is_empty()).map(line).collect(),
+            is_typescript: true,
+        }
     };
     comments.into_iter().enumerate().map(actor).collect()
-}
-
-fn code(
-    game: &LeaseGame,
-    program: &Program,
-    current: Option<usize>,
-    comments: Vec<Option<String>>,
-) -> Vec<CodeLine> {
-    let mut code = Vec::new();
-    for (position, (line, comment)) in program.lines.iter().zip(comments).enumerate() {
-        let is_current = current == Some(position);
-        code.push(CodeLine { text: text(game, program, *line), comment, is_current });
-        if *line == Line::Write && program.retries {
-            code.extend(RETRY_HANDLERS.map(CodeLine::plain));
-        }
-    }
-    code
-}
-
-fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
-    let text = match line {
-        Line::Acquire => "token = lock.acquire(TTL)",
-        Line::Claim => "ledger.claim(token)",
-        Line::Read if program.write == WriteOption::Version => "old, v = ledger.read(token)",
-        Line::Read if game.fence.fence_reads => "old = ledger.read(token)",
-        Line::Read => "old = ledger.read()",
-        Line::Reread => "if ledger.read() != old: stop",
-        Line::CheckClock => "if lock.expired(): stop",
-        Line::Renew if game.added == Some(Line::Renew) => "lock.renew(token)",
-        Line::Renew => "token = lock.renew(token)",
-        Line::Release => "lock.release(token)",
-        Line::Write => {
-            let sign = if program.delta < 0 { '-' } else { '+' };
-            let token = if game.fence.guard == Guard::None { "" } else { ", token" };
-            let option = match program.write {
-                WriteOption::Nothing => "",
-                WriteOption::Version => ", v",
-                WriteOption::SameKey => ", charge.id",
-                WriteOption::NewKey => ", uuid()",
-            };
-            return format!("ledger.write(old {sign} {}{token}{option})", program.delta.abs());
-        }
-    };
-    text.to_owned()
 }
 
 fn comment(outcome: &Outcome, after: &State) -> String {

@@ -4,62 +4,71 @@ use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 
-use super::{AuthorityCode, Goal, LeaseGame, Line, Move, Program, WriteOption};
+use super::{AuthorityCode, Design, Move};
 use crate::challenge::game::Definition;
 
-pub(in crate::challenge) static CHALLENGES: [Definition<LeaseGame>; 5] = [
+macro_rules! model {
+    ($name:literal) => {
+        include_str!(concat!("../../../../lessons/challenges/models/", $name, ".ts"))
+    };
+}
+
+pub(in crate::challenge) static CHALLENGES: [Definition<Design>; 5] = [
     Definition {
         slug: "lose-an-update",
         flawed: no_fence,
         fixes: &[
-            ("longer-ttl", |game| game.ttl_minutes *= 2),
-            ("check-clock", |game| game.insert(Line::CheckClock, Line::Write)),
-            ("fence", |game| game.fence.guard = Guard::AtLeast),
+            ("longer-ttl", |it| it.model = model!("lose-an-update.longer-ttl")),
+            ("check-clock", |it| it.model = model!("lose-an-update.check-clock")),
+            ("fence", |it| {
+                it.model = model!("lose-an-update.fence");
+                it.fence.guard = Guard::AtLeast;
+            }),
         ],
     },
     Definition {
         slug: "get-past-the-fence",
         flawed: fenced_writes,
         fixes: &[
-            ("strict", |game| game.fence.guard = Guard::Strict),
-            ("claim", |game| game.insert(Line::Claim, Line::Read)),
-            ("renew", |game| game.insert(Line::Renew, Line::Write)),
-            ("reread", |game| game.insert(Line::Reread, Line::Write)),
+            ("strict", |it| it.fence.guard = Guard::Strict),
+            ("claim", |it| it.model = model!("get-past-the-fence.claim")),
+            ("renew", |it| it.model = model!("get-past-the-fence.renew")),
+            ("reread", |it| it.model = model!("get-past-the-fence.reread")),
         ],
     },
     Definition {
         slug: "renew-your-way-in",
         flawed: renewal_acquires,
         fixes: &[
-            ("prove-grant", |game| game.lease.renew_proves_grant = true),
-            ("claim", |game| game.insert_for(0, Line::Claim, Line::Write)),
-            ("check-clock", |game| game.insert_for(0, Line::CheckClock, Line::Renew)),
+            ("prove-grant", |it| it.lease.renew_proves_grant = true),
+            ("claim", |it| it.model = model!("renew-your-way-in.claim")),
+            ("check-clock", |it| it.model = model!("renew-your-way-in.check-clock")),
         ],
     },
     Definition {
         slug: "reuse-a-token",
         flawed: counter_is_deleted,
         fixes: &[
-            ("check-clock", |game| game.insert_for(0, Line::CheckClock, Line::Release)),
-            ("renew", |game| game.insert(Line::Renew, Line::Write)),
-            ("keep-counter", |game| game.lease.keep_token = true),
+            ("check-clock", |it| it.model = model!("reuse-a-token.check-clock")),
+            ("renew", |it| it.model = model!("reuse-a-token.renew")),
+            ("keep-counter", |it| it.lease.keep_token = true),
         ],
     },
     Definition {
         slug: "charge-twice",
         flawed: retries_without_a_key,
         fixes: &[
-            ("compare-and-swap", |game| {
-                game.fence.check_version = true;
-                game.programs[0].write = WriteOption::Version;
+            ("compare-and-swap", |it| {
+                it.model = model!("charge-twice.compare-and-swap");
+                it.fence.check_version = true;
             }),
-            ("same-key", |game| {
-                game.fence.remember_write_ids = true;
-                game.programs[0].write = WriteOption::SameKey;
+            ("same-key", |it| {
+                it.model = model!("charge-twice.same-key");
+                it.fence.remember_write_ids = true;
             }),
-            ("new-key", |game| {
-                game.fence.remember_write_ids = true;
-                game.programs[0].write = WriteOption::NewKey;
+            ("new-key", |it| {
+                it.model = model!("charge-twice.new-key");
+                it.fence.remember_write_ids = true;
             }),
         ],
     },
@@ -67,16 +76,17 @@ pub(in crate::challenge) static CHALLENGES: [Definition<LeaseGame>; 5] = [
 
 /// A starts with the lease. If B could go first, the flaw of the next challenge would defeat the
 /// fence that fixes this one.
-fn no_fence() -> LeaseGame {
-    let mut game = fenced_writes();
-    game.fence.guard = Guard::None;
-    game.opening = &[Move::Run(0)];
-    game.goal = Goal::LoseUpdateOf(1);
-    game
+fn no_fence() -> Design {
+    let mut design = fenced_writes();
+    design.model = model!("lose-an-update");
+    design.fence.guard = Guard::None;
+    design.opening = &[Move::Run(0)];
+    design
 }
 
-fn fenced_writes() -> LeaseGame {
-    LeaseGame {
+fn fenced_writes() -> Design {
+    Design {
+        model: model!("get-past-the-fence"),
         lease: LeaseRules::repaired(),
         fence: FenceRules {
             guard: Guard::AtLeast,
@@ -85,72 +95,40 @@ fn fenced_writes() -> LeaseGame {
             check_version: false,
             ..FenceRules::repaired()
         },
-        ttl_minutes: 30,
-        programs: vec![writer(-5), writer(20)],
-        added: None,
         opening: &[],
+        punctual: &[],
         n_expiries: 1,
         n_drops: 0,
-        goal: Goal::LoseAnyUpdate,
         authority_code: None,
     }
 }
 
-fn fenced_reads_and_writes() -> LeaseGame {
-    let mut game = fenced_writes();
-    game.fence.fence_reads = true;
-    game
+fn fenced_reads_and_writes(model: &'static str) -> Design {
+    let mut design = Design { model, ..fenced_writes() };
+    design.fence.fence_reads = true;
+    design
 }
 
-fn renewal_acquires() -> LeaseGame {
-    let mut game = fenced_reads_and_writes();
-    game.lease.renew_proves_grant = false;
-    game.authority_code = Some(AuthorityCode::Renewal);
-    game.lease.holder_has_nonce = false;
-    game.programs[0].lines =
-        vec![Line::Acquire, Line::Read, Line::Renew, Line::Write, Line::Release];
-    game
+fn renewal_acquires() -> Design {
+    let mut design = fenced_reads_and_writes(model!("renew-your-way-in"));
+    design.lease.renew_proves_grant = false;
+    design.lease.holder_has_nonce = false;
+    design.authority_code = Some(AuthorityCode::Renewal);
+    design
 }
 
-fn counter_is_deleted() -> LeaseGame {
-    let mut game = fenced_reads_and_writes();
-    game.lease.keep_token = false;
-    game.authority_code = Some(AuthorityCode::Release);
-    let reader = Program { lines: vec![Line::Acquire, Line::Read, Line::Release], ..writer(0) };
-    let punctual = |delta| Program { can_pause: false, ..writer(delta) };
-    game.programs = vec![reader, punctual(20), punctual(-5)];
-    game
+fn counter_is_deleted() -> Design {
+    let mut design = fenced_reads_and_writes(model!("reuse-a-token"));
+    design.lease.keep_token = false;
+    design.authority_code = Some(AuthorityCode::Release);
+    design.punctual = &[1, 2];
+    design
 }
 
-fn retries_without_a_key() -> LeaseGame {
-    let mut game = fenced_reads_and_writes();
+fn retries_without_a_key() -> Design {
+    let mut design = fenced_reads_and_writes(model!("charge-twice"));
     // A client that starts over may still hold the lease.
-    game.lease.holder_has_nonce = false;
-    game.programs[0] = Program { retries: true, ..writer(-30) };
-    game.n_drops = 1;
-    game.goal = Goal::RepeatUpdate;
-    game
-}
-
-/// A read-modify-write under the lease.
-fn writer(delta: i64) -> Program {
-    let lines = vec![Line::Acquire, Line::Read, Line::Write, Line::Release];
-    Program { lines, delta, can_pause: true, retries: false, write: WriteOption::Nothing }
-}
-
-impl LeaseGame {
-    /// Adds `line` to every program that has the line `before`.
-    fn insert(&mut self, line: Line, before: Line) {
-        for client in 0..self.programs.len() {
-            self.insert_for(client, line, before);
-        }
-    }
-
-    fn insert_for(&mut self, client: usize, line: Line, before: Line) {
-        let lines = &mut self.programs[client].lines;
-        if let Some(index) = lines.iter().position(|other| *other == before) {
-            lines.insert(index, line);
-            self.added = Some(line);
-        }
-    }
+    design.lease.holder_has_nonce = false;
+    design.n_drops = 1;
+    design
 }

@@ -3,50 +3,60 @@
 use protocol::fence::FenceReply;
 use protocol::lease::LeaseReply;
 
-use super::system::{Execution, Outcome, State};
-use super::{CLIENTS, Goal, LeaseGame, Line, Move};
+use super::clients::noun;
+use super::system::{Damage, Execution, Outcome, State};
+use super::{CLIENTS, LeaseGame, Move};
 use crate::challenge::game::dollars;
 
-/// The damage in `state`, if it is not the damage that the goal asks for.
-pub(super) fn wrong_damage(game: &LeaseGame, state: &State) -> Option<String> {
-    let Goal::LoseUpdateOf(target) = game.goal else { return None };
-    let lost = (0..game.programs.len()).find(|client| state.has_lost_update(*client))?;
+/// The damage in a state that doesn't break the rule.
+pub(super) fn wrong_damage(state: &State) -> Option<String> {
+    let Damage { client: lost, .. } = state.damage().filter(|damage| damage.is_lost)?;
+    let mut writers = state.clients.iter().enumerate().filter(|(_, it)| it.amount.is_some());
+    let (last, survivor) = writers.find(|(client, _)| *client != lost)?;
     Some(format!(
         "{}'s {} is lost, but {name}'s {} survives, because {name} wrote last.",
         CLIENTS[lost],
-        game.programs[lost].update(),
-        game.programs[target].update(),
-        name = CLIENTS[target],
+        state.clients[lost].update(),
+        survivor.update(),
+        name = CLIENTS[last],
     ))
 }
 
 /// Explains a run in which every client has ended.
 pub(super) fn explain(game: &LeaseGame, moves: &[Move], states: &[State]) -> Option<String> {
-    let mut lines = Vec::new();
+    let (mut lines, mut expired) = (Vec::new(), Vec::new());
     let mut context = "The lease never expired, so the clients took turns.".to_owned();
     for (next, before) in moves.iter().zip(states) {
         let execution = game.transition(before, *next).execution;
-        context = lease_loss(game, before, execution.as_ref()).unwrap_or(context);
+        context = lease_loss(game, before, execution.as_ref(), &expired).unwrap_or(context);
+        expired.extend(before.holder().filter(|_| execution.is_none()));
         lines.extend(execution);
     }
-    if matches!(game.goal, Goal::RepeatUpdate) {
+    if game.design.n_drops > 0 {
         return single_charge(&lines, states.last()?);
     }
     Some(format!("{context} {}", rejection(&lines).or_else(|| serial_writes(&lines))?))
 }
 
 /// Describes a move that took the lease from its holder, or a late release that could have.
-fn lease_loss(game: &LeaseGame, before: &State, execution: Option<&Execution>) -> Option<String> {
+/// `expired` has the clients whose leases have expired.
+fn lease_loss(
+    game: &LeaseGame,
+    before: &State,
+    execution: Option<&Execution>,
+    expired: &[usize],
+) -> Option<String> {
     let moment = |holder: usize| {
-        let (lines, next) = (&game.programs[holder].lines, before.clients[holder].position?);
-        let (previous, next) = (lines.get(next.checked_sub(1)?)?, lines.get(next)?);
-        Some(format!("between its {} and its {}", noun(*previous), noun(*next)))
+        let steps = &game.steps[holder];
+        let next = steps.position(game.place(before, holder)?.line)?;
+        let (previous, next) = (&steps.all[next.checked_sub(1)?], &steps.all[next]);
+        Some(format!("between its {} and its {}", noun(&previous.call), noun(&next.call)))
     };
-    let Some(Execution { client, line, .. }) = execution else {
+    let Some(Execution { client, place, .. }) = execution else {
         let holder = before.holder()?;
         return Some(format!("{}'s lease expired {}.", CLIENTS[holder], moment(holder)?));
     };
-    if game.lease.keep_token || *line != Line::Release || !before.has_expired(*client) {
+    if game.design.lease.keep_token || place.call != "release" || !expired.contains(client) {
         return None;
     }
     let effect = match before.holder() {
@@ -58,10 +68,10 @@ fn lease_loss(game: &LeaseGame, before: &State, execution: Option<&Execution>) -
 
 /// Describes the rejection that stopped a client.
 fn rejection(lines: &[Execution]) -> Option<String> {
-    lines.iter().enumerate().find_map(|(index, Execution { client, line, outcome, .. })| {
+    lines.iter().enumerate().find_map(|(index, Execution { client, place, outcome, .. })| {
         let name = CLIENTS[*client];
         match outcome {
-            Outcome::Lease(LeaseReply::Refused { holder, .. }) if *line == Line::Renew => {
+            Outcome::Lease(LeaseReply::Refused { holder, .. }) if place.call == "renew" => {
                 Some(format!("{name}'s renewal failed, because {holder} still held the lease."))
             }
             Outcome::Ledger(FenceReply::Fenced { presented, high_water_mark }) => {
@@ -71,9 +81,9 @@ fn rejection(lines: &[Execution]) -> Option<String> {
                 Some(format!(
                     "The ledger rejected {name}'s {} with token {presented}, because {}'s {} had \
                      already carried token {high_water_mark}.",
-                    noun(*line),
+                    noun(place.call),
                     CLIENTS[newer.client],
-                    noun(newer.line),
+                    noun(newer.place.call),
                 ))
             }
             _ => None,
@@ -82,7 +92,7 @@ fn rejection(lines: &[Execution]) -> Option<String> {
 }
 
 fn serial_writes(lines: &[Execution]) -> Option<String> {
-    let writes = lines.iter().filter(|execution| execution.line == Line::Write);
+    let writes = lines.iter().filter(|execution| execution.place.call == "write");
     let mut writers = writes.map(|write| CLIENTS[write.client]);
     let (first, second) = (writers.next()?, writers.next()?);
     Some(format!("{second} read the balance after {first}'s write, so nothing was lost."))
@@ -90,7 +100,7 @@ fn serial_writes(lines: &[Execution]) -> Option<String> {
 
 /// Explains why the client that retries, which is A, was charged only once.
 fn single_charge(lines: &[Execution], end: &State) -> Option<String> {
-    let mut writes = lines.iter().filter(|line| line.client == 0 && line.line == Line::Write);
+    let mut writes = lines.iter().filter(|line| line.client == 0 && line.place.call == "write");
     let dropped = writes.clone().find(|write| matches!(write.outcome, Outcome::Dropped(_)));
     let cause = match dropped.or_else(|| writes.next())?.outcome {
         Outcome::Dropped(FenceReply::Applied { .. }) => {
@@ -103,16 +113,4 @@ fn single_charge(lines: &[Execution], end: &State) -> Option<String> {
         _ => "The ledger never applied A's first write, so A was right to start over.",
     };
     Some(format!("{cause} The balance is {}, with one charge.", dollars(end.balance())))
-}
-
-fn noun(line: Line) -> &'static str {
-    match line {
-        Line::Acquire => "grant",
-        Line::Claim => "claim",
-        Line::Read | Line::Reread => "read",
-        Line::CheckClock => "check",
-        Line::Renew => "renewal",
-        Line::Write => "write",
-        Line::Release => "release",
-    }
 }

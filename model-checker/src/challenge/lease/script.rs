@@ -1,25 +1,21 @@
 //! Converts the moves of a lease challenge to a script, with a caption for each step.
 //!
-//! A lease expires by advancing the lease authority's clock, so no step waits for a TTL. Every
-//! response that the model computed becomes an assertion.
+//! The script has the challenge's model, so its clients run the same functions. It holds time, so no
+//! step waits for a TTL. Every response that the challenge computed becomes an assertion.
 
-use protocol::fence::{FenceReply, FenceRules, Guard};
+use protocol::fence::FenceReply;
 use protocol::lease::LeaseReply;
 
-use super::system::{Execution, Outcome, State, Transition};
-use super::{CLIENTS, Goal, LEASE, LeaseGame, Line, Move, OPENING_BALANCE, WriteOption};
+use super::system::{Client, Execution, Outcome, State, Transition};
+use super::{CLIENTS, LEASE, LEDGER, LeaseGame, Move};
 use crate::challenge::game::{Game as _, begin_damage_step, dollars};
 use crate::replay::{Replay, rule_overrides};
 
-fn write_moves<'a>(game: &'a LeaseGame, moves: &[Move]) -> ScriptWriter<'a> {
-    let mut writer = ScriptWriter {
-        game,
-        replay: Replay::default(),
-        state: State::new(game),
-        paused: Vec::new(),
-    };
-    writer.declare();
-    for next in game.opening {
+fn write_moves(game: &LeaseGame, moves: &[Move]) -> ScriptWriter {
+    let mut writer =
+        ScriptWriter { replay: Replay::default(), state: State::new(game), paused: Vec::new() };
+    writer.declare(game);
+    for next in game.design.opening {
         writer.write(game.transition(&writer.state, *next));
     }
     for (number, next) in (1_usize..).zip(moves) {
@@ -35,9 +31,9 @@ pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
     let ScriptWriter { mut replay, state, .. } = write_moves(game, moves);
     if game.is_won(&state) {
         begin_damage_step(&mut replay, &game.damage(&state));
-        replay.line(format_args!("  expect ledger.balance={}", state.balance()));
-        // The event log can't recognize a repeated update that has no idempotency key.
-        if !matches!(game.goal, Goal::RepeatUpdate) {
+        replay.line(format_args!("  expect {LEDGER}.balance={}", state.balance()));
+        replay.line(format_args!("  expect broken stated_rules"));
+        if state.damage().is_some_and(|damage| damage.is_lost) {
             replay.line(format_args!("  expect broken no_lost_update"));
         }
     }
@@ -47,79 +43,66 @@ pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
 /// Adds a step in which the holder finishes, and then each other client.
 pub(super) fn build_completed(game: &LeaseGame, moves: &[Move]) -> Replay {
     let mut writer = write_moves(game, moves);
-    let (mut state, mut transitions, mut caption) =
-        (writer.state.clone(), Vec::new(), String::new());
-    for client in state.holder().into_iter().chain(0..game.programs.len()) {
+    let (mut state, mut runs, mut caption) = (writer.state.clone(), Vec::new(), String::new());
+    for client in state.holder().into_iter().chain(0..game.n_clients()) {
         // Enough to be rejected at the last line, and to run once more.
-        for _ in 0..2 * game.programs[client].lines.len() {
-            if state.clients[client].position.is_none() {
-                state.clients[client].position = Some(0);
+        for _ in 0..2 * game.steps[client].all.len() {
+            let begins = state.clients[client].has_given_up;
+            if begins {
+                state.clients[client] = Client::default();
                 caption += &format!("{} was rejected, so its job runs again. ", CLIENTS[client]);
             }
             if game.is_enabled(&state, Move::Run(client)) {
                 let transition = game.transition(&state, Move::Run(client));
                 state = transition.after.clone();
-                transitions.push(transition);
+                runs.push((begins.then_some(client), transition));
             }
         }
     }
     caption += &format!("The final balance is {}.", dollars(state.balance()));
     writer.replay.begin_step("end".to_owned(), "The clients finish", &caption);
-    transitions.into_iter().for_each(|transition| writer.write(transition));
+    for (beginner, transition) in runs {
+        if let Some(client) = beginner {
+            let function = game.interpreter(client).name();
+            writer.replay.line(format_args!("  {} begin {function}", CLIENTS[client]));
+        }
+        writer.write(transition);
+    }
     writer.replay
 }
 
-struct ScriptWriter<'a> {
-    game: &'a LeaseGame,
+struct ScriptWriter {
     replay: Replay,
     state: State,
     /// The clients that haven't run since their lease expired.
     paused: Vec<usize>,
 }
 
-impl ScriptWriter<'_> {
-    fn declare(&mut self) {
-        let Self { game, replay, .. } = self;
-        replay.line(format_args!("clients {}", CLIENTS[..game.programs.len()].join(" ")));
-        replay.line(format_args!("lease {LEASE}\nresource ledger"));
-        replay.line(format_args!("rules {LEASE} repaired{}", rule_overrides(game.lease)));
-        // The opening balance is written with token 0, which a strict fence would reject.
-        let is_strict = game.fence.guard == Guard::Strict;
-        let guard = if is_strict { Guard::AtLeast } else { game.fence.guard };
-        let overrides = rule_overrides(FenceRules { guard, ..game.fence });
-        replay.line(format_args!("rules ledger repaired{overrides}"));
-        replay.line(format_args!("A write ledger balance={OPENING_BALANCE} token=0"));
-        if is_strict {
-            replay.line(format_args!("rules ledger guard=strict"));
-        }
+impl ScriptWriter {
+    fn declare(&mut self, LeaseGame { design, .. }: &LeaseGame) {
+        self.replay.line(format_args!("model\n{}end model\n", design.model));
+        self.replay.line(format_args!("rules {LEASE} repaired{}", rule_overrides(design.lease)));
+        self.replay.line(format_args!("rules {LEDGER} repaired{}", rule_overrides(design.fence)));
     }
 
     fn write(&mut self, transition: Transition) {
         match &transition.execution {
             Some(execution) => self.write_line(execution),
-            None => self.write_expiry(&transition.after),
+            None => self.write_expiry(),
         }
         let balance = transition.after.balance();
         if balance != self.state.balance() {
-            self.replay.line(format_args!("  expect ledger.balance={balance}"));
+            self.replay.line(format_args!("  expect {LEDGER}.balance={balance}"));
         }
         self.state = transition.after;
     }
 
-    fn write_expiry(&mut self, after: &State) {
-        let Self { game, replay, state, paused } = self;
-        let minutes = u64::from(after.n_expiries) * game.ttl_minutes;
-        for (name, program) in CLIENTS.iter().zip(&game.programs) {
-            if program.lines.contains(&Line::CheckClock) {
-                replay.line(format_args!("  clock {name} +{minutes}min"));
-            }
+    fn write_expiry(&mut self) {
+        if let Some(holder) = self.state.holder() {
+            self.replay.line(format_args!("  pause {}", CLIENTS[holder]));
+            self.paused.push(holder);
         }
-        if let Some(holder) = state.holder() {
-            replay.line(format_args!("  pause {}", CLIENTS[holder]));
-            paused.push(holder);
-        }
-        replay.line(format_args!("  clock {LEASE} +{minutes}min"));
-        replay.line(format_args!("  wait until {LEASE}.holder=nothing"));
+        self.replay.line(format_args!("  wait until {LEASE}.holder=nothing"));
     }
 
     fn write_line(&mut self, execution: &Execution) {
@@ -131,30 +114,12 @@ impl ScriptWriter<'_> {
         if matches!(execution.outcome, Outcome::Dropped(_)) {
             self.replay.line(format_args!("  drop reply to {name}"));
         }
-        let command = self.command(execution.client, execution.line);
-        self.replay
-            .line(format_args!("  {name} {command}\n    -> {}", expected(&execution.outcome)));
-    }
-
-    fn command(&self, client: usize, line: Line) -> String {
-        let (game, ttl) = (self.game, self.game.ttl_minutes);
-        match line {
-            Line::Acquire => format!("acquire {LEASE} ttl={ttl}min"),
-            Line::Renew => format!("renew {LEASE} ttl={ttl}min"),
-            Line::Release => format!("release {LEASE}"),
-            Line::CheckClock => format!("check {LEASE}"),
-            Line::Claim => "claim ledger".to_owned(),
-            Line::Read | Line::Reread if game.fence.fence_reads => "read ledger balance".to_owned(),
-            Line::Read | Line::Reread => "read ledger balance token=none".to_owned(),
-            Line::Write => {
-                let (name, program) = (CLIENTS[client], &game.programs[client]);
-                let option = match game.write_id(&self.state, client) {
-                    Some(id) => format!(" id={id}"),
-                    None if program.write == WriteOption::Version => " if=read".to_owned(),
-                    None => String::new(),
-                };
-                format!("write ledger balance={name}.balance{:+}{option}", program.delta)
-            }
+        self.replay.line(format_args!("  {name} next # {}", execution.place.call));
+        if !matches!(execution.outcome, Outcome::Clock { .. }) {
+            self.replay.line(format_args!("    -> {}", expected(&execution.outcome)));
+        }
+        for _ in 0..execution.n_clock_reads {
+            self.replay.line(format_args!("  {name} next # clock"));
         }
     }
 }
@@ -172,13 +137,13 @@ fn expected(outcome: &Outcome) -> String {
 
 fn caption(before: &State, transition: &Transition) -> String {
     let after = &transition.after;
-    let Some(Execution { client, position, line, outcome }) = &transition.execution else {
+    let Some(Execution { client, place, outcome, starts_over, .. }) = &transition.execution else {
         let holder = CLIENTS[before.holder().unwrap_or_default()];
         return format!("{holder} pauses, and its lease expires. {holder} isn't notified.");
     };
     let name = CLIENTS[*client];
     let result = match outcome {
-        Outcome::Lease(reply) => lease_caption(before, *client, *line, reply),
+        Outcome::Lease(reply) => lease_caption(before, *client, place.call, reply),
         Outcome::Ledger(reply) => ledger_caption(after, *client, reply),
         Outcome::Dropped(reply) => {
             format!("{} The response is lost.", ledger_caption(after, *client, reply))
@@ -190,17 +155,19 @@ fn caption(before: &State, transition: &Transition) -> String {
             format!("{name} checks its clock: the lease has expired.")
         }
     };
-    match after.clients[*client].position {
-        None => format!("{result} {name} gives up."),
-        Some(0) if *position > 0 => format!("{result} {name} starts over."),
-        Some(_) => result,
+    if after.clients[*client].has_given_up {
+        format!("{result} {name} gives up.")
+    } else if *starts_over {
+        format!("{result} {name} starts over.")
+    } else {
+        result
     }
 }
 
-fn lease_caption(before: &State, client: usize, line: Line, reply: &LeaseReply) -> String {
+fn lease_caption(before: &State, client: usize, call: &str, reply: &LeaseReply) -> String {
     let name = CLIENTS[client];
     match (reply, before.holder()) {
-        (LeaseReply::Granted { token, .. }, _) if line == Line::Renew => {
+        (LeaseReply::Granted { token, .. }, _) if call == "renew" => {
             format!("{name}'s renewal succeeds, with token {token}.")
         }
         (LeaseReply::Granted { token, .. }, _) => {
@@ -213,7 +180,7 @@ fn lease_caption(before: &State, client: usize, line: Line, reply: &LeaseReply) 
             format!("{name}'s old token matches, so {name} releases {}'s lease.", CLIENTS[holder])
         }
         (LeaseReply::Released, _) => format!("{name} releases the lease."),
-        _ if line == Line::Renew => format!("{name}'s renewal is rejected: its grant has ended."),
+        _ if call == "renew" => format!("{name}'s renewal is rejected: its grant has ended."),
         _ => format!("{name}'s release has no effect: its grant has ended."),
     }
 }

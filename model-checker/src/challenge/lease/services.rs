@@ -2,16 +2,17 @@
 
 use protocol::fence::Guard;
 
-use super::{LEASE, LeaseGame};
+use super::{Design, LEASE, LEDGER};
 use crate::challenge::{Actor, CodeLine};
 
-pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
-    let services = [(LEASE, "Lock service", authority(game)), ("ledger", "Ledger", ledger(game))];
+pub(super) fn describe(design: &Design) -> Vec<Actor> {
+    let services = [(LEASE, "Lock service", authority(design)), (LEDGER, "Ledger", ledger(design))];
     let shown = services.into_iter().filter(|(.., code)| !code.is_empty());
     let actor = |(id, name, code): (&str, &str, Vec<&str>)| Actor {
         id: id.to_owned(),
         name: name.to_owned(),
         code: code.into_iter().map(CodeLine::plain).collect(),
+        is_typescript: false,
     };
     shown.map(actor).collect()
 }
@@ -23,13 +24,13 @@ pub(super) enum AuthorityCode {
     Release,
 }
 
-fn authority(game: &LeaseGame) -> Vec<&'static str> {
-    match game.authority_code {
+fn authority(design: &Design) -> Vec<&'static str> {
+    match design.authority_code {
         None => Vec::new(),
         Some(AuthorityCode::Renewal) => vec![
             "on acquire: if another holds it: reject",
             "  else: grant the next token",
-            match game.lease.renew_proves_grant {
+            match design.lease.renew_proves_grant {
                 true => "on renew: extend if token is live",
                 false => "on renew: acquire",
             },
@@ -37,20 +38,20 @@ fn authority(game: &LeaseGame) -> Vec<&'static str> {
         Some(AuthorityCode::Release) => vec![
             "on acquire: token = (row.token or 0) + 1",
             "on expiry, or release of row.token:",
-            if game.lease.keep_token { "  clear row.holder" } else { "  delete the row" },
+            if design.lease.keep_token { "  clear row.holder" } else { "  delete the row" },
         ],
     }
 }
 
-fn ledger(game: &LeaseGame) -> Vec<&'static str> {
-    let rules = game.fence;
+fn ledger(design: &Design) -> Vec<&'static str> {
+    let rules = design.fence;
     let lines = [
         (!rules.fence_reads, "if it is a read: return the balance"),
         (rules.remember_write_ids, "if key is stored: return its result"),
         (rules.guard == Guard::AtLeast, "if token < highest: reject"),
         (rules.guard == Guard::Strict, "if token <= highest: reject"),
         (rules.guard != Guard::None, "if token > highest: highest = token"),
-        (rules.check_version, "if v != version: reject"),
+        (rules.check_version, "if version != stored version: reject"),
         (true, "apply the request"),
     ];
     lines.into_iter().filter_map(|(is_shown, text)| is_shown.then_some(text)).collect()

@@ -1,50 +1,64 @@
 //! The state and transitions of the lease challenges.
+//!
+//! The [interpreter](script::job) decides each request, and the Worker's state machines respond.
 
 use protocol::fence::{
-    Claim, FenceInput, FenceRecord, FenceReply, FencedResource, Read, Stored, Write,
+    Claim, FenceInput, FenceRecord, FenceReply, FenceRules, FencedResource, Guard,
 };
-use protocol::lease::{
-    Acquire, LeaseAuthority, LeaseInput, LeaseRecord, LeaseReply, Release, Renew,
-};
+use protocol::invariant::{Field, Judge as _};
+use protocol::lease::{LeaseAuthority, LeaseInput, LeaseRecord, LeaseReply};
+use protocol::object::{Reply, Request};
+use protocol::trace::field::stored_column;
+use protocol::trace::{JobTurn, ObjectRecord};
+use script::job::{Clock, JobRun, Next, Place};
+use script::{ClientCommand, GrantRef, Term, client};
 
-use super::{CLIENTS, LEASE, LeaseGame, Line, Move, OPENING_BALANCE, WriteOption};
-use crate::challenge::game::valid;
+use super::{CLIENTS, LEASE, LeaseGame, Move};
+use crate::challenge::game::{dollars, valid};
 use crate::machine::step;
 
-const KEY: &str = "balance";
+const RUNS: &str = "the tests run every line of a challenge's model";
 
-/// How many times a balance includes each client's update.
-type Updates = [u8; CLIENTS.len()];
-
-#[derive(Clone, Hash)]
+#[derive(Clone, Default, Hash)]
 pub(in crate::challenge) struct State {
     lease: LeaseRecord,
     ledger: FenceRecord,
     pub(super) clients: Vec<Client>,
+    now_ms: u64,
     pub(super) n_expiries: u8,
     pub(super) n_drops: u8,
-    /// The updates in the ledger's balance.
-    pub(super) updates: Updates,
-    /// Whether the ledger has applied a write from each client.
-    pub(super) has_written: [bool; CLIENTS.len()],
+    /// Whether the ledger's values break the model's rule.
+    pub(super) breaks_rule: bool,
+    opening_balance: i64,
 }
 
-/// A client's local variables.
+/// A client's job, and what the explanations say about it.
 #[derive(Clone, Default, Hash)]
 pub(super) struct Client {
-    /// The index of the next line. `None` if the client gave up.
-    pub(super) position: Option<usize>,
-    pub(super) token: u64,
-    /// The number of expiries before the client's latest grant or renewal.
-    granted_at: u8,
-    pub(super) balance: i64,
-    version: u64,
-    /// The updates in the balance that the client read.
-    updates: Updates,
-    n_writes: u8,
+    pub(super) job: JobRun,
+    /// Whether the job has ended with an error or an early `return`.
+    pub(super) has_given_up: bool,
+    /// The balance that the client read last.
+    read: i64,
+    /// What its write added to that balance, once the ledger has applied one.
+    pub(super) amount: Option<i64>,
 }
 
-/// The result of a line.
+impl Client {
+    /// Names the client's update: `$20 deposit`.
+    pub(super) fn update(&self) -> String {
+        let amount = self.amount.unwrap_or(0);
+        format!("{} {}", dollars(amount.abs()), if amount < 0 { "charge" } else { "deposit" })
+    }
+}
+
+/// A client whose update the balance omits, or else includes twice.
+pub(super) struct Damage {
+    pub(super) client: usize,
+    pub(super) is_lost: bool,
+}
+
+/// The result of a move.
 pub(super) enum Outcome {
     Lease(LeaseReply),
     Ledger(FenceReply),
@@ -66,14 +80,27 @@ impl Outcome {
             Self::Clock { is_valid: false } => "expired",
         }
     }
+
+    /// What the client gets. A look at the clock has no response.
+    fn received(&self) -> Option<client::Outcome> {
+        match self {
+            Self::Lease(reply) => Some(client::Outcome::Reply(Reply::Lease(reply.clone()))),
+            Self::Ledger(reply) => Some(client::Outcome::Reply(Reply::Resource(reply.clone()))),
+            Self::Dropped(_) => Some(client::Outcome::Silence),
+            Self::Clock { .. } => None,
+        }
+    }
 }
 
-/// A line that a client ran.
+/// A client's move.
 pub(super) struct Execution {
     pub(super) client: usize,
-    pub(super) position: usize,
-    pub(super) line: Line,
+    /// Where the client stood before it.
+    pub(super) place: Place,
     pub(super) outcome: Outcome,
+    pub(super) starts_over: bool,
+    /// The looks at the clock that followed, and are [no moves](super::Steps).
+    pub(super) n_clock_reads: usize,
 }
 
 /// A move and its result.
@@ -84,19 +111,16 @@ pub(super) struct Transition {
 }
 
 impl State {
+    /// The state in which the ledger has the model's first values.
     pub(super) fn new(game: &LeaseGame) -> Self {
-        let mut ledger = FenceRecord::default();
-        let opening = Stored { value: OPENING_BALANCE, token: 0, version: 1 };
-        ledger.values.insert(KEY.to_owned(), opening);
-        Self {
-            lease: LeaseRecord::default(),
-            ledger,
-            clients: vec![Client { position: Some(0), ..Client::default() }; game.programs.len()],
-            n_expiries: 0,
-            n_drops: 0,
-            updates: Updates::default(),
-            has_written: Default::default(),
+        let mut state =
+            Self { clients: vec![Client::default(); game.n_clients()], ..Self::default() };
+        // As in a script's setup, the first values are stored before the fence applies.
+        let unfenced = FenceRules { guard: Guard::None, ..game.design.fence };
+        for command in game.interpreter(0).code.opening_requests().expect(RUNS) {
+            game.send(&mut state, command, unfenced);
         }
+        Self { opening_balance: state.balance(), ..state }
     }
 
     /// The client that holds the lease, according to the lease authority.
@@ -106,155 +130,132 @@ impl State {
     }
 
     pub(super) fn balance(&self) -> i64 {
-        self.ledger.values.get(KEY).map_or(0, |stored| stored.value)
+        self.ledger.values.get("balance").map_or(0, |stored| stored.value)
     }
 
-    /// Whether the balance omits an update that the ledger applied for this client.
-    pub(super) fn has_lost_update(&self, client: usize) -> bool {
-        self.has_written[client] && self.updates[client] == 0
+    /// The balance that has each applied update once.
+    pub(super) fn expected_balance(&self) -> i64 {
+        self.opening_balance + self.clients.iter().filter_map(|client| client.amount).sum::<i64>()
     }
 
-    /// Whether a whole TTL has passed since the client's latest grant or renewal.
-    pub(super) fn has_expired(&self, client: usize) -> bool {
-        self.clients[client].granted_at < self.n_expiries
+    pub(super) fn damage(&self) -> Option<Damage> {
+        let missing = self.expected_balance() - self.balance();
+        self.clients.iter().enumerate().find_map(|(client, Client { amount, .. })| {
+            let is_lost = *amount == Some(missing);
+            (is_lost || *amount == Some(-missing)).then_some(Damage { client, is_lost })
+        })
+    }
+
+    fn call_ledger(&mut self, rules: FenceRules, input: FenceInput) -> Outcome {
+        let output = step::<FencedResource>(&self.ledger, rules, 0, input);
+        self.ledger = output.record;
+        Outcome::Ledger(output.reply.expect("atomic writes respond immediately"))
+    }
+
+    fn clock(&self) -> Clock {
+        Clock { run_ms: self.now_ms, offset_ms: 0 }
     }
 }
 
 impl LeaseGame {
+    /// Where the client stands, or `None` if its job has ended.
+    pub(super) fn place(&self, state: &State, client: usize) -> Option<Place> {
+        self.interpreter(client).place(&state.clients[client].job)
+    }
+
     pub(super) fn transition(&self, before: &State, enabled: Move) -> Transition {
         let mut state = before.clone();
         let (Move::Run(client) | Move::DropResponse(client)) = enabled else {
-            state.n_expiries += 1;
+            (state.n_expiries, state.now_ms) = (state.n_expiries + 1, state.lease.expires_at_ms);
             self.call_lease(&mut state, LeaseInput::Tick);
             return Transition { execution: None, after: state };
         };
-        let position = state.clients[client].position.expect("an enabled client has a next line");
-        let line = self.programs[client].lines[position];
-        let outcome = match (self.run_line(&mut state, client, line), enabled) {
-            (Outcome::Ledger(reply), Move::DropResponse(_)) => {
-                state.n_drops += 1;
-                Outcome::Dropped(reply)
-            }
-            (outcome, _) => outcome,
+        let place = self.place(before, client).expect("an enabled client has a next step");
+        let next = self.interpreter(client).next(&before.clients[client].job, before.clock());
+        let mut outcome = match next.expect(RUNS) {
+            Next::Request(command) => self.send(&mut state, *command, self.design.fence),
+            _ => Outcome::Clock { is_valid: true },
         };
-        let execution = Execution { client, position, line, outcome };
-        state.clients[client].position = self.next_position(before, &execution);
-        let local = &mut state.clients[client];
-        match execution.outcome {
-            Outcome::Lease(LeaseReply::Granted { token, .. }) => {
-                (local.token, local.granted_at) = (token.get(), state.n_expiries);
+        if let Outcome::Ledger(reply) = &outcome {
+            self.observe(&mut state, client, reply);
+            if matches!(enabled, Move::DropResponse(_)) {
+                (state.n_drops, outcome) = (state.n_drops + 1, Outcome::Dropped(reply.clone()));
             }
-            Outcome::Ledger(FenceReply::Value { value, version, .. }) => {
-                (local.balance, local.version) = (value.unwrap_or(0), version);
-                local.updates = state.updates;
-            }
-            _ => {}
         }
+        let turn = self.advance(&mut state, client, outcome.received());
+        if let Outcome::Clock { is_valid } = &mut outcome {
+            *is_valid = turn == Some(JobTurn::Continues);
+        }
+        let mut n_clock_reads = 0;
+        while self
+            .place(&state, client)
+            .is_some_and(|it| self.steps[client].position(it.line).is_none())
+        {
+            self.advance(&mut state, client, None);
+            n_clock_reads += 1;
+        }
+        let starts_over = turn == Some(JobTurn::Retries);
+        let execution = Execution { client, place, outcome, starts_over, n_clock_reads };
         Transition { execution: Some(execution), after: state }
     }
 
-    /// The idempotency key of the client's next write.
-    pub(super) fn write_id(&self, state: &State, client: usize) -> Option<String> {
-        match self.programs[client].write {
-            WriteOption::Nothing | WriteOption::Version => None,
-            WriteOption::SameKey => Some("key-1".to_owned()),
-            WriteOption::NewKey => Some(format!("key-{}", state.clients[client].n_writes + 1)),
+    /// Runs the code after the client's next step. `None` if the client sends its request again.
+    fn advance(
+        &self,
+        state: &mut State,
+        client: usize,
+        received: Option<client::Outcome>,
+    ) -> Option<JobTurn> {
+        let (clock, own) = (state.clock(), &mut state.clients[client]);
+        let turn = self
+            .interpreter(client)
+            .advance(&mut own.job, received.as_ref(), clock)
+            .expect(RUNS)?;
+        own.has_given_up = turn.kind == JobTurn::Stops;
+        Some(turn.kind)
+    }
+
+    /// Notes what a client has read or written, and checks the rule after a write.
+    fn observe(&self, state: &mut State, client: usize, reply: &FenceReply) {
+        let (balance, own) = (state.balance(), &mut state.clients[client]);
+        match reply {
+            FenceReply::Value { .. } => own.read = balance,
+            FenceReply::Applied { .. } => {
+                own.amount = Some(balance - own.read);
+                let ledger = ObjectRecord::Resource(state.ledger.clone());
+                let values = |(_, key): &Field| stored_column(&ledger, key.as_str());
+                state.breaks_rule = !self.interpreter(client).code.holds(self.rule(), &values);
+            }
+            _ => {}
         }
     }
 
-    /// The program's control flow.
-    fn next_position(&self, before: &State, execution: &Execution) -> Option<usize> {
-        let Execution { client, position, line, outcome } = execution;
-        let has_succeeded = match (line, outcome) {
-            (_, Outcome::Dropped(_))
-            | (Line::Acquire, Outcome::Lease(LeaseReply::Refused { .. })) => {
-                return Some(*position);
+    fn send(&self, state: &mut State, command: ClientCommand, fence: FenceRules) -> Outcome {
+        let request = match command {
+            ClientCommand::Send { request, .. } => request,
+            ClientCommand::Claim { under: GrantRef { token: Some(token), .. }, .. }
+                if let [(false, Term::Number(token))] = token.terms[..] =>
+            {
+                let token = valid(token.cast_unsigned());
+                Request::Claim(Claim { lease: valid(LEASE), token, after_loss: None })
             }
-            (Line::Release, _) => true,
-            (Line::Reread, Outcome::Ledger(FenceReply::Value { value, .. })) => {
-                *value == Some(before.clients[*client].balance)
-            }
-            (_, Outcome::Lease(reply)) => matches!(reply, LeaseReply::Granted { .. }),
-            (_, Outcome::Ledger(reply)) => matches!(
-                reply,
-                FenceReply::Claimed { .. }
-                    | FenceReply::Value { .. }
-                    | FenceReply::Applied { .. }
-                    | FenceReply::Duplicate { .. }
-            ),
-            (_, Outcome::Clock { is_valid }) => *is_valid,
+            other => unreachable!("no function sends {other:?}"),
         };
-        if has_succeeded { Some(position + 1) } else { self.programs[*client].retries.then_some(0) }
-    }
-
-    fn run_line(&self, state: &mut State, client: usize, line: Line) -> Outcome {
-        let (holder, token) = (valid(CLIENTS[client]), valid(state.clients[client].token));
-        let ttl_ms = valid(self.ttl_ms());
-        let request = match line {
-            Line::Acquire => LeaseInput::Acquire(Acquire {
-                holder,
-                nonce: None,
-                ttl_ms,
-                request_id: None,
-                wait_ms: None,
-                not_after_ms: None,
-                lock_delay_ms: None,
-            }),
-            Line::Renew => {
-                LeaseInput::Renew(Renew { holder, nonce: None, token, ttl_ms, request_id: None })
-            }
-            Line::Release => LeaseInput::Release(Release { token }),
-            Line::CheckClock => return Outcome::Clock { is_valid: !state.has_expired(client) },
-            Line::Claim => {
-                let claim = Claim { lease: valid(LEASE), token, after_loss: None };
-                return Outcome::Ledger(self.call_ledger(state, FenceInput::Claim(claim)));
-            }
-            Line::Read | Line::Reread => {
-                let (lease, token) = self.fence.fence_reads.then(|| (valid(LEASE), token)).unzip();
-                let read = Read { lease, token, key: valid(KEY) };
-                return Outcome::Ledger(self.call_ledger(state, FenceInput::Read(read)));
-            }
-            Line::Write => return Outcome::Ledger(self.write(state, client)),
+        let input = match request {
+            Request::Acquire(acquire) => LeaseInput::Acquire(acquire),
+            Request::Renew(renew) => LeaseInput::Renew(renew),
+            Request::Release(release) => LeaseInput::Release(release),
+            Request::Claim(claim) => return state.call_ledger(fence, FenceInput::Claim(claim)),
+            Request::Read(read) => return state.call_ledger(fence, FenceInput::Read(read)),
+            Request::Write(write) => return state.call_ledger(fence, FenceInput::Write(write)),
+            other => unreachable!("neither a lease nor a resource takes {other:?}"),
         };
-        Outcome::Lease(self.call_lease(state, request).expect("every request gets a response"))
-    }
-
-    fn write(&self, state: &mut State, client: usize) -> FenceReply {
-        let (program, local) = (&self.programs[client], &state.clients[client]);
-        let write = Write {
-            write_id: self.write_id(state, client).map(valid),
-            if_version: (program.write == WriteOption::Version).then(|| valid(local.version)),
-            ..Write::new(
-                valid(LEASE),
-                valid(local.token),
-                valid(KEY),
-                valid(local.balance + program.delta),
-            )
-        };
-        state.clients[client].n_writes += 1;
-        let reply = self.call_ledger(state, FenceInput::Write(write));
-        if matches!(reply, FenceReply::Applied { .. }) {
-            state.updates = state.clients[client].updates;
-            state.updates[client] += 1;
-            state.has_written[client] = true;
-        }
-        reply
-    }
-
-    fn ttl_ms(&self) -> u64 {
-        self.ttl_minutes * 60_000
+        Outcome::Lease(self.call_lease(state, input).expect("every request gets a response"))
     }
 
     fn call_lease(&self, state: &mut State, input: LeaseInput) -> Option<LeaseReply> {
-        let now_ms = u64::from(state.n_expiries) * self.ttl_ms();
-        let output = step::<LeaseAuthority>(&state.lease, self.lease, now_ms, input);
+        let output = step::<LeaseAuthority>(&state.lease, self.design.lease, state.now_ms, input);
         state.lease = output.record;
         output.reply
-    }
-
-    fn call_ledger(&self, state: &mut State, input: FenceInput) -> FenceReply {
-        let output = step::<FencedResource>(&state.ledger, self.fence, 0, input);
-        state.ledger = output.record;
-        output.reply.expect("atomic writes respond immediately")
     }
 }

@@ -14,14 +14,34 @@ fn a_view_shows_results_the_current_line_and_spent_budgets() {
     let a = &view.actors[0];
     let lines = a.code.iter().map(|line| (&*line.text, line.comment.as_deref(), line.is_current));
     let expected = [
-        ("token = lock.acquire(TTL)", Some("1"), false),
-        ("old = ledger.read()", Some("$100"), false),
-        ("ledger.write(old - 5, token)", None, true),
-        ("lock.release(token)", None, false),
+        ("const charge = async () => adjust(-5);", None, false),
+        ("async function adjust(amount: number) {", None, false),
+        ("  const token = await lock.acquire(TTL);", Some("1"), false),
+        ("  const old = await ledger.read(", Some("$100"), false),
+        (r#"    "balance");"#, None, false),
+        (r#"  await ledger.write("balance","#, None, true),
+        ("    old.value + amount, { token });", None, false),
+        ("  await lock.release(token);", None, false),
+        ("}", None, false),
     ];
     assert_eq!(lines.collect::<Vec<_>>(), expected);
     let expire = view.choices.last().unwrap();
     assert_eq!((expire.is_enabled, expire.note.as_deref()), (false, Some("no pauses left")));
+}
+
+#[test]
+fn a_look_at_the_clock_is_a_move_only_in_a_condition() {
+    let next_steps = ["", "a", "a.a"].map(|moves| {
+        let view = attempt("lose-an-update", Some("check-clock"), &ids(moves)).view();
+        let mut code = view.actors[0].code.iter();
+        code.find(|line| line.is_current).unwrap().text.trim().to_owned()
+    });
+    let expected = [
+        "const old = await ledger.read(",
+        "if (Date.now() >= end) return;",
+        r#"await ledger.write("balance","#,
+    ];
+    assert_eq!(next_steps, expected);
 }
 
 #[test]

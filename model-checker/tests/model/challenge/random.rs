@@ -40,9 +40,12 @@ fn for_random_attempts(check: impl Fn(&str, &[View])) {
 #[test]
 fn the_model_and_the_simulator_agree() {
     for_random_attempts(|slug, views| {
-        let view = views.last().unwrap();
+        let mut view = views.last().unwrap().clone();
+        if view.actors[0].is_typescript && !view.is_won {
+            view.replay.script += "\nstep judged \"The rule\"\n  expect holds stated_rules\n";
+        }
         // The script asserts each response and each stored value that the model computed.
-        let log = simulate(view);
+        let log = simulate(&view);
         let names_epoch = serde_json::to_string(&log).unwrap().contains("· epoch");
         assert!(view.has_epochs || !names_epoch, "{slug}: {:?}", view.moves);
         if view.is_won {

@@ -5,24 +5,21 @@ use std::collections::BTreeSet;
 use lessons::challenge::ChangeKind;
 use lessons::publish::Course;
 use model_checker::challenge::{SLUGS, fixes};
+use script::compiler::Compiled;
+use script::parse;
 
-use super::support::attempt;
+use super::support::{attempt, variants};
 use super::verdicts::EXPECTED;
 
-/// Every line of code that the page shows.
+/// Every line of code that the page shows, without its indentation.
 fn shown_code(slug: &str, fix: Option<&str>) -> BTreeSet<String> {
     let view = attempt(slug, fix, &[]).view();
     view.actors
         .into_iter()
         .chain(view.services)
         .flat_map(|actor| actor.code)
-        .map(|line| line.text)
+        .map(|line| line.text.trim().to_owned())
         .collect()
-}
-
-/// A diff shows one client's line, and the other clients' lines differ only in the amount.
-fn without_amount(line: &str) -> String {
-    line.chars().filter(|c| !c.is_ascii_digit() && !"+-".contains(*c)).collect()
 }
 
 #[test]
@@ -38,17 +35,41 @@ fn the_text_describes_the_models() {
         assert_eq!(challenge.right_fix, EXPECTED[challenge.number - 1].2, "{slug}");
         for fix in &challenge.fixes {
             let added = fix.change.iter().filter(|line| line.kind == ChangeKind::Added);
-            let added: Vec<_> = added.map(|line| without_amount(&line.text)).collect();
+            let added: Vec<_> = added.map(|line| line.text.trim()).collect();
             assert!(!added.is_empty(), "{slug} {}", fix.id);
             // The TTL is on the diagram.
-            for line in fix.change.iter().filter(|line| !line.text.starts_with("ttl")) {
+            for line in fix.change.iter().filter(|line| !line.text.starts_with("const TTL")) {
                 let code = shown_code(slug, (line.kind == ChangeKind::Added).then_some(&fix.id));
-                let is_shown = line.text.starts_with("//") || code.contains(&line.text);
+                let is_shown = line.text.starts_with("//") || code.contains(line.text.trim());
                 assert!(is_shown, "{slug} {}: the page lacks `{}`", fix.id, line.text);
             }
             for line in shown_code(slug, Some(&fix.id)).difference(&shown_code(slug, None)) {
-                assert!(added.contains(&without_amount(line)), "{slug} {}: add `{line}`", fix.id);
+                assert!(added.contains(&&**line), "{slug} {}: add `{line}`", fix.id);
             }
+        }
+    }
+}
+
+/// A page has no compiler, so it can run only the models that its challenge's file has.
+#[test]
+fn a_challenge_is_published_with_exactly_the_models_that_it_runs() {
+    for challenge in Course::load().unwrap().challenges {
+        let slug = &challenge.summary.slug;
+        let published: Vec<Compiled> =
+            challenge.models.map_or_default(|json| serde_json::from_str(&json).unwrap());
+        let scripts = variants(slug).map(|fix| attempt(slug, fix, &[]).view().replay.script);
+        let run = Vec::from_iter(scripts.flat_map(|text| parse(&text).unwrap().compiled_models()));
+        assert!(run.iter().all(|model| published.contains(model)), "{slug} lacks a model");
+        assert!(published.iter().all(|model| run.contains(model)), "{slug} has an unused model");
+    }
+}
+
+#[test]
+fn a_clients_listing_fits_a_phone() {
+    for slug in SLUGS {
+        let actors = variants(slug).flat_map(|fix| attempt(slug, fix, &[]).view().actors);
+        for line in actors.filter(|actor| actor.is_typescript).flat_map(|actor| actor.code) {
+            assert!(line.text.len() <= 40, "{slug}: {}", line.text);
         }
     }
 }
@@ -57,9 +78,13 @@ fn the_text_describes_the_models() {
 fn the_first_challenge_on_the_path_uses_the_names_of_the_lesson_before_it() {
     let lesson = include_str!("../../../../lessons/course/before-the-first-write/text.md");
     let code = shown_code("renew-your-way-in", None);
-    for name in
-        ["lock.acquire(TTL)", "old = ", "ledger.write(old", "lock.release(token)", "highest"]
-    {
+    for name in [
+        "lock.acquire(TTL)",
+        "old = await ledger.read(",
+        "ledger.write(",
+        "lock.release(token)",
+        "highest",
+    ] {
         assert!(lesson.contains(name) && code.iter().any(|line| line.contains(name)), "{name}");
     }
 }

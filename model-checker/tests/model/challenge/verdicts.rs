@@ -90,7 +90,7 @@ fn the_right_fix_completes_its_work_without_faults() {
         };
         let n_done = driver.world().log().iter().filter(|event| is_work(&event.kind)).count();
         let code = view.actors.iter().flat_map(|actor| &actor.code);
-        let n_writes = code.filter(|line| line.text.starts_with("ledger.write")).count();
+        let n_writes = code.filter(|line| line.text.contains("ledger.write")).count();
         let n_expected = match slug {
             // Alice receives $80 and pays $60, which leaves too little for the last transfer.
             "overdraw-alice" => 4,

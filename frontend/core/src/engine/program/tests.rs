@@ -4,8 +4,6 @@ use script::job::Response::{self, Accepted, Missing, Rejected};
 use super::Line::{Acquire, Add, Claim, Read, Release, Renew, Write};
 use super::*;
 
-mod challenges;
-
 fn object(kind: ObjectKind, name: &str) -> NodeId {
     NodeId::Object(kind, name.to_owned().try_into().unwrap())
 }

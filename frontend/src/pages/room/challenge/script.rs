@@ -39,7 +39,7 @@ pub(in crate::pages::room) fn on_remote(
         view! {
             <p role="status" hidden=!connection.has_devices><b>{move || standings.read().summary()}</b></p>
             <div hidden=move || !played.read().is_empty()>{task(challenge, connection.has_devices)}</div>
-            {solution(Solution::new(&challenge.summary.slug, planned), played)}
+            {solution(Solution::new(challenge, planned), played)}
             <p class="soft"><b>"Don't say this before the vote. "</b> {right_fix}</p>
         }
         .into_any()
@@ -56,7 +56,7 @@ pub(in crate::pages::room) fn on_remote(
 }
 
 pub(in crate::pages::room) fn in_print(challenge: &Challenge, has_devices: bool) -> AnyView {
-    let shortest = Solution::new(&challenge.summary.slug, Signal::default());
+    let shortest = Solution::new(challenge, Signal::default());
     view! {
         {task(challenge, has_devices)}
         {code(&challenge.summary.slug)}

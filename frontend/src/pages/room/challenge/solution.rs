@@ -30,12 +30,12 @@ pub(in crate::pages::room) struct Solution {
 
 impl Solution {
     /// Searches for the shortest win that starts with the moves in `played`.
-    pub(in crate::pages::room) fn new(slug: &str, played: Signal<Vec<String>>) -> Self {
-        let slug = StoredValue::new(slug.to_owned());
+    pub(in crate::pages::room) fn new(challenge: &Challenge, played: Signal<Vec<String>>) -> Self {
+        let slug = StoredValue::new(challenge.summary.slug.clone());
         let request = Memo::new(move |_| {
             Some(Request::Advice { challenge: slug.get_value(), moves: played.get() })
         });
-        let checker = Checker::new(request);
+        let checker = Checker::new(challenge, request);
         let found = Memo::new(move |earlier: Option<&Option<(View, usize)>>| {
             let Some(Response::Advice(advice)) = checker.response(&request.get()?) else {
                 return earlier?.clone();

@@ -72,7 +72,7 @@ fn challenge(text: Challenge, notes: &Notes) -> AnyView {
     });
     let explanation = prose(&text.explanation_html);
     let diagram = lazy_view!(challenge, |text: Challenge, attack: Vec<String>| {
-        Solution::new(&text.summary.slug, attack.into()).diagram(&text)
+        Solution::new(&text, attack.into()).diagram(&text)
     });
     (win, explanation, diagram).into_any()
 }

@@ -1,0 +1,29 @@
+import { MINUTES, clients, lease, resource, rule } from "fencepost";
+
+const lock = lease();
+const ledger = resource({ balance: 100 });
+const TTL = 30 * MINUTES;
+
+async function audit() {
+  const token = await lock.acquire(TTL);
+  await ledger.read("balance",
+    { token });
+  await lock.release(token);
+}
+
+const charge = async () => adjust(-5);
+const deposit = async () => adjust(20);
+
+async function adjust(amount: number) {
+  const token = await lock.acquire(TTL);
+  const old = await ledger.read(
+    "balance", { token });
+  await lock.renew(token, TTL);
+  await ledger.write("balance",
+    old.value + amount, { token });
+  await lock.release(token);
+}
+
+clients({ A: audit, B: deposit, C: charge }, { retry: false });
+// The opening balance is revision 1, so both updates have been written at revision 3.
+rule("No update is lost", () => ledger.balance === 115, { when: () => ledger.revision === 3 });
