@@ -2,14 +2,15 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 async function charge() {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
+  const old = await ledger.read(ROW,
+    { token });
   while (true) try {
-    await ledger.write("balance",
+    await ledger.write(ROW,
       old.value - 30, { token,
       key: "charge-7" });
     break;
@@ -22,9 +23,9 @@ async function charge() {
 
 async function deposit() {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
-  await ledger.write("balance",
+  const old = await ledger.read(ROW,
+    { token });
+  await ledger.write(ROW,
     old.value + 20, { token });
   await lock.release(token);
 }

@@ -2,6 +2,7 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 const charge = async () => adjust(-5);
@@ -9,12 +10,10 @@ const deposit = async () => adjust(20);
 
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance");
-  const now = await ledger.read(
-    "balance");
+  const old = await ledger.read(ROW);
+  const now = await ledger.read(ROW);
   if (now.value !== old.value) return;
-  await ledger.write("balance",
+  await ledger.write(ROW,
     old.value + amount, { token });
   await lock.release(token);
 }

@@ -2,6 +2,7 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 const charge = async () => adjust(-5);
@@ -10,10 +11,9 @@ const deposit = async () => adjust(20);
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);
   const end = Date.now() + TTL;
-  const old = await ledger.read(
-    "balance");
+  const old = await ledger.read(ROW);
   if (Date.now() >= end) return;
-  await ledger.write("balance",
+  await ledger.write(ROW,
     old.value + amount);
   await lock.release(token);
 }

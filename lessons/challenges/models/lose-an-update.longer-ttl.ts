@@ -2,6 +2,7 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 60 * MINUTES;
 
 const charge = async () => adjust(-5);
@@ -9,9 +10,8 @@ const deposit = async () => adjust(20);
 
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance");
-  await ledger.write("balance",
+  const old = await ledger.read(ROW);
+  await ledger.write(ROW,
     old.value + amount);
   await lock.release(token);
 }

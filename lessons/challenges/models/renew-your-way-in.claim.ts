@@ -2,24 +2,25 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 async function charge() {
   let token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
+  const old = await ledger.read(ROW,
+    { token });
   token = await lock.renew(token, TTL);
   await ledger.claim(token);
-  await ledger.write("balance",
+  await ledger.write(ROW,
     old.value - 5, { token });
   await lock.release(token);
 }
 
 async function deposit() {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
-  await ledger.write("balance",
+  const old = await ledger.read(ROW,
+    { token });
+  await ledger.write(ROW,
     old.value + 20, { token });
   await lock.release(token);
 }

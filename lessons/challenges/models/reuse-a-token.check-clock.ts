@@ -2,13 +2,13 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 async function audit() {
   const token = await lock.acquire(TTL);
   const end = Date.now() + TTL;
-  await ledger.read("balance",
-    { token });
+  await ledger.read(ROW, { token });
   if (Date.now() >= end) return;
   await lock.release(token);
 }
@@ -18,9 +18,9 @@ const deposit = async () => adjust(20);
 
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
-  await ledger.write("balance",
+  const old = await ledger.read(ROW,
+    { token });
+  await ledger.write(ROW,
     old.value + amount, { token });
   await lock.release(token);
 }

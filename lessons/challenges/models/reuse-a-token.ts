@@ -2,12 +2,12 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 
 const lock = lease();
 const ledger = resource({ balance: 100 });
+const ROW = "balance";
 const TTL = 30 * MINUTES;
 
 async function audit() {
   const token = await lock.acquire(TTL);
-  await ledger.read("balance",
-    { token });
+  await ledger.read(ROW, { token });
   await lock.release(token);
 }
 
@@ -16,9 +16,9 @@ const deposit = async () => adjust(20);
 
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);
-  const old = await ledger.read(
-    "balance", { token });
-  await ledger.write("balance",
+  const old = await ledger.read(ROW,
+    { token });
+  await ledger.write(ROW,
     old.value + amount, { token });
   await lock.release(token);
 }

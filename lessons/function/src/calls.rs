@@ -56,9 +56,6 @@ const fn call(
 /// The field by which a rule asks whether a row exists.
 pub const EXISTS: &str = "exists";
 
-/// The field by which a rule asks how many writes a resource has applied, as with etcd's revision.
-pub const REVISION: &str = "revision";
-
 /// The comparisons that a row's `where` can make, besides equality.
 pub const OPERATORS: [&str; 5] = ["not", "lt", "lte", "gt", "gte"];
 

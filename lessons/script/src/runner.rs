@@ -63,6 +63,7 @@ use crate::{ClientCommand, Command, Line, ObjectCommand, Script, ScriptError, St
 
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
+pub use request::NO_LEASE;
 
 use delivery::HeldMessage;
 use flight::InFlightRequest;

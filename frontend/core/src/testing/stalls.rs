@@ -28,10 +28,7 @@ use driver::StallingDriver;
 use test_support::sweep;
 
 /// The scripts with a lease that stay on real time, by the start of their names.
-const REAL: [(&str, &str); 2] = [
-    ("what-is-a-durable-object", "its subject is a real alarm"),
-    ("challenge ", "a replay expires its lease with a clock jump, and shows no timers"),
-];
+const REAL: [(&str, &str); 1] = [("what-is-a-durable-object", "its subject is a real alarm")];
 
 /// What a learner can read. Transactions run on real time, so only their verdicts are included.
 #[derive(Debug, PartialEq)]

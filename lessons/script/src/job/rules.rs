@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use function::calls::{EXISTS, Kind, REVISION};
+use function::calls::{EXISTS, Kind};
 use function::{Error, Host, SiteKind, Value};
 use protocol::fence::Column;
 use protocol::invariant::{Field, Judge, RuleCode, StatedRule};
 use protocol::provider::{CHARGED, CHARGES};
 use protocol::trace::ObjectRecord;
+use protocol::trace::field::REVISION;
 
 use super::Code;
 use super::responses::value_of;

@@ -23,7 +23,7 @@ use crate::client::{Client, KeyRead};
 use crate::{ClientCommand, Declarations, GrantRef, ProviderOperation, Term, Value};
 
 /// The lease that a write names if its client has none.
-pub(crate) const NO_LEASE: &str = "none";
+pub const NO_LEASE: &str = "none";
 
 /// The state needed to build a request for one client.
 pub(crate) struct RequestContext<'a> {

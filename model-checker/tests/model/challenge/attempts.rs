@@ -17,9 +17,8 @@ fn a_view_shows_results_the_current_line_and_spent_budgets() {
         ("const charge = async () => adjust(-5);", None, false),
         ("async function adjust(amount: number) {", None, false),
         ("  const token = await lock.acquire(TTL);", Some("1"), false),
-        ("  const old = await ledger.read(", Some("$100"), false),
-        (r#"    "balance");"#, None, false),
-        (r#"  await ledger.write("balance","#, None, true),
+        ("  const old = await ledger.read(ROW);", Some("$100"), false),
+        ("  await ledger.write(ROW,", None, true),
         ("    old.value + amount, { token });", None, false),
         ("  await lock.release(token);", None, false),
         ("}", None, false),
@@ -37,9 +36,9 @@ fn a_look_at_the_clock_is_a_move_only_in_a_condition() {
         code.find(|line| line.is_current).unwrap().text.trim().to_owned()
     });
     let expected = [
-        "const old = await ledger.read(",
+        "const old = await ledger.read(ROW);",
         "if (Date.now() >= end) return;",
-        r#"await ledger.write("balance","#,
+        "await ledger.write(ROW,",
     ];
     assert_eq!(next_steps, expected);
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lessons::challenge::ChangeKind;
-use lessons::publish::Course;
+use lessons::publish::{Course, Source};
 use model_checker::challenge::{SLUGS, fixes};
 use script::compiler::Compiled;
 use script::parse;
@@ -76,7 +76,8 @@ fn a_clients_listing_fits_a_phone() {
 
 #[test]
 fn the_first_challenge_on_the_path_uses_the_names_of_the_lesson_before_it() {
-    let lesson = include_str!("../../../../lessons/course/before-the-first-write/text.md");
+    let lesson = Source::read("before-the-first-write").unwrap();
+    let lesson = lesson.markdown + &String::from_iter(lesson.models.into_values());
     let code = shown_code("renew-your-way-in", None);
     for name in [
         "lock.acquire(TTL)",

@@ -5,6 +5,9 @@ use core::fmt;
 use super::ObjectRecord;
 use crate::fence::{Column, FenceRecord};
 
+/// The field that counts a resource's writes, unless it has a key of that name.
+pub const REVISION: &str = "revision";
+
 /// The value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FieldValue {
@@ -82,7 +85,7 @@ pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             "mark" => {
                 count(resource.marks.values().map(|mark| mark.high_water_mark).max().unwrap_or(0))
             }
-            "revision" if !resource.values.contains_key(field) => {
+            REVISION if !resource.values.contains_key(field) => {
                 count(resource.values.values().map(|entry| entry.version).sum())
             }
             key => resource

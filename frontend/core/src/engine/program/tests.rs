@@ -1,7 +1,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 use script::job::Response::{self, Accepted, Missing, Rejected};
 
-use super::Line::{Acquire, Add, Claim, Read, Release, Renew, Write};
+use super::Line::{Add, Claim, Read, Release, Renew, Write};
 use super::*;
 
 fn object(kind: ObjectKind, name: &str) -> NodeId {

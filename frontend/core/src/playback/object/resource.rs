@@ -4,6 +4,7 @@ use protocol::fence::{Columns, FenceRecord, Guard, Mark, Store, Stored};
 use protocol::rules::RuleValue;
 use protocol::sorted::SortedMap;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
+use script::runner::NO_LEASE;
 
 /// A resource's values and fences.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,6 +64,11 @@ impl Resource {
 
     pub(super) fn restore(&mut self, record: &FenceRecord) {
         self.marks.clone_from(&record.marks);
+        // A model's first values are written without a lease, which leaves a mark that fences nothing.
+        if self.marks.len() > 1 {
+            let scope = format!("lease/{NO_LEASE}");
+            self.marks.retain(|own, mark| *own != scope || mark.high_water_mark > 0);
+        }
         self.values.clone_from(&record.values);
         self.row.clone_from(&record.row);
     }

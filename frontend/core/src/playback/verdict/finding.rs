@@ -3,6 +3,7 @@
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
 use protocol::invariant::{Breach, Checkers, Invariant, StatedRule, Violation, WriteEffect};
 use protocol::sorted::SortedMap;
+use protocol::trace::field::REVISION;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
@@ -103,7 +104,11 @@ impl Finding {
     /// One event can violate several invariants. The most concrete damage is the most severe.
     pub(crate) fn severity(&self) -> u8 {
         use Invariant::*;
+        // A rule counts writes only to recognize a lost update, whose own finding has the amount.
+        let counts_writes =
+            |rule: &StatedRule| rule.fields().iter().any(|(_, key)| key.as_str() == REVISION);
         match self.invariant {
+            _ if self.broken_rule().is_some_and(|(rule, _)| counts_writes(rule)) => 0,
             NoOlderEffect | Agreement | OneShardPerKey => 1,
             MoneyConserved | Stability => 3,
             StatedRules => 4,
