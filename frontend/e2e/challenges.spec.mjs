@@ -190,6 +190,17 @@ test("on a phone, the first fix and each verdict are on the first screen", () =>
     }
   }));
 
+test("on a laptop, the move that drops a response is in view beside the longest function", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    await page.goto("/challenges/charge-twice#moves=a.a");
+    const drop = page.getByRole("figure").getByRole("button", { name: "drop the response (1 of 1 left)" });
+    const { y, height } = await drop.boundingBox();
+    assert.ok(y > 0 && y + height < 680, `the move is at ${y} px`);
+    await drop.click();
+    await page.waitForURL(/drop-a$/);
+    await page.locator(".listing-line[aria-current]", { hasText: /ledger\.write.*timeout/ }).waitFor();
+  }));
+
 test("after a retry, every held message shows its epoch", () =>
   browser.visit({}, async (page) => {
     await page.goto("/challenges/decide-twice#moves=prepare-alice.prepare-bob.commit-alice.retry");

@@ -18,4 +18,4 @@ async function adjust(amount: number) {
 
 clients({ A: charge, B: deposit }, { retry: false });
 // The opening balance is revision 1, so both updates have been written at revision 3.
-rule("B's update isn't lost", () => ledger.balance >= 115, { when: () => ledger.revision === 3 });
+rule("B's deposit survives", () => ledger.balance >= 115, { when: () => ledger.revision === 3 });

@@ -194,7 +194,8 @@ impl Game for LeaseGame {
             Move::DropResponse(client) => {
                 let label = format!("Run {}'s write and drop the response", CLIENTS[client]);
                 let note = budget_note(self.design.n_drops - state.n_drops, self.design.n_drops);
-                (label, None, Some(note), MoveKind::Other)
+                let (client, from) = (CLIENTS[client].to_owned(), LEDGER.to_owned());
+                (label, None, Some(note), MoveKind::DropResponse { client, from })
             }
             Move::Expire => {
                 let kind = MoveKind::Pause(state.holder().map(|it| CLIENTS[it].to_owned()));

@@ -112,8 +112,13 @@ pub enum MoveKind {
         /// Whether the call fails instead of arriving.
         fails: bool,
     },
-    /// Only the label describes the move.
-    Other,
+    /// A client sends its next request, and the response is lost.
+    DropResponse {
+        /// The client.
+        client: String,
+        /// The service that responds.
+        from: String,
+    },
 }
 
 /// Why an attempt is not a win.

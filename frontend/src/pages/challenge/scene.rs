@@ -114,7 +114,11 @@ fn moves(view: &View, log: &Playback) -> Vec<Control<Press>> {
                     });
                 }
             }
-            _ => add(Control::new(label, press()).with_detail(note)),
+            MoveKind::DropResponse { client, from } => add(Control {
+                label: format!("{label} ({note})"),
+                ..Control::on_card(Act::Drop, from, client, press())
+                    .with_detail(format!("{client}'s response"))
+            }),
         }
     }
     all
@@ -149,7 +153,7 @@ mod tests {
                     .iter()
                     .flat_map(|it| &it.held)
                     .any(|it| (&it.from, it.number) == (from, *number)),
-                place => *place == Place::Text,
+                _ => false,
             });
             assert!(is_drawn, "{} after {:?}", choice.id, view.moves);
         }

@@ -114,9 +114,13 @@ impl ScriptWriter {
         if matches!(execution.outcome, Outcome::Dropped(_)) {
             self.replay.line(format_args!("  drop reply to {name}"));
         }
-        self.replay.line(format_args!("  {name} next # {}", execution.place.call));
-        if !matches!(execution.outcome, Outcome::Clock { .. }) {
-            self.replay.line(format_args!("    -> {}", expected(&execution.outcome)));
+        let next = format!("{name} next # {}", execution.place.call);
+        let result = expected(&execution.outcome);
+        if matches!(execution.outcome, Outcome::Clock { .. }) {
+            // A function's look at the clock has no row in the diagram, and no result to assert.
+            self.replay.line(format_args!("  {name} check {LEASE}\n    -> {result}\n  {next}"));
+        } else {
+            self.replay.line(format_args!("  {next}\n    -> {result}"));
         }
         for _ in 0..execution.n_clock_reads {
             self.replay.line(format_args!("  {name} next # clock"));
