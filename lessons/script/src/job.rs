@@ -12,6 +12,7 @@ mod arguments;
 mod code;
 mod deadlines;
 mod invocation;
+mod mishap;
 mod requests;
 mod responses;
 mod rules;
@@ -33,6 +34,7 @@ pub(crate) use code::{Origin, Role};
 pub(crate) use deadlines::{DURATION_MAX_MS, deadlines_ms};
 use invocation::Entry;
 pub use invocation::Invocation;
+pub use mishap::Mishap;
 pub use responses::Response;
 pub(crate) use rules::{Values, stored_values};
 
@@ -194,6 +196,11 @@ impl<'a> Interpreter<'a> {
         let program = &self.code.model.program;
         let mut names = program.reachable_from(self.declared.function).into_iter();
         names.find_map(|it| Some(program.name_of(it)).filter(|it| !it.is_empty())).unwrap_or("job")
+    }
+
+    /// Whether the function runs again after an uncaught error or a crash.
+    pub fn retries(self) -> bool {
+        self.declared.retries
     }
 
     /// What the client does next. This is the only place that decides it.

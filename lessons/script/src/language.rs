@@ -131,11 +131,15 @@ impl Script {
         self.variants.clear();
         self.colocations.retain_mut(|colocation| selects(&mut colocation.only));
         let others = Vec::from_iter(self.models.extract_if(.., |model| !selects(&mut model.only)));
-        // An object that only another variant's model declares leaves with that model.
+        // An object that only another variant's model declares leaves with that model. A variant without
+        // a model may name any object in its commands.
         let has = |models: &[ScriptModel], node: &NodeId| {
             models.iter().any(|model| !model.code.is_converted() && model.code.nodes.contains(node))
         };
-        self.declarations.objects.retain(|node| has(&self.models, node) || !has(&others, node));
+        let stays = |node: &NodeId| {
+            self.models.is_empty() || has(&self.models, node) || !has(&others, node)
+        };
+        self.declarations.objects.retain(stays);
         self.jobs.retain_mut(|job| selects(&mut job.only));
         self.setup.retain_mut(selects_line);
         self.steps.retain_mut(|step| {

@@ -45,9 +45,10 @@ use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
 use crate::Script;
+pub use crate::job::Mishap;
 use coverage::Coverage;
 use fair_run::{Ending, FairRun, IdleExits, Survey};
-pub use moves::{Mishap, Move};
+pub use moves::Move;
 use objects::id;
 pub use progress::{Caveat, Progress, Request, Status};
 use system::{State, System};

@@ -142,6 +142,11 @@ impl Code {
         matches!(self.lines, Lines::Converted(_))
     }
 
+    /// Whether one of its objects is a row.
+    pub fn has_rows(&self) -> bool {
+        self.model.objects.iter().any(|object| object.kind == Kind::Row)
+    }
+
     /// Whether a function has a request with this name.
     pub fn makes_request(&self, call: &str) -> bool {
         self.sites.iter().any(|site| matches!(&site.kind, SiteKind::Wait(own) if **own == *call))

@@ -39,6 +39,11 @@ impl Invocation {
         Ok(Self { function: function.to_owned(), arguments })
     }
 
+    /// The argument for `parameter`, if it is an integer.
+    pub fn integer(&self, parameter: &str) -> Option<i64> {
+        self.arguments.iter().find(|(name, _)| name == parameter)?.1.parse().ok()
+    }
+
     /// A parameter without an argument is `undefined`, as in JavaScript.
     pub(super) fn resolve(&self, program: &Program) -> Result<Entry, String> {
         let name = &self.function;

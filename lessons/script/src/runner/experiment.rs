@@ -89,7 +89,9 @@ impl<D: Driver + 'static> Runner<D> {
                 let report = self.perform_manual(command.clone()).await?;
                 report.accepted()?;
                 done.push(command.clone());
-                if report.outcome != Some(Outcome::Silence) || !std::mem::take(&mut may_retry) {
+                let has_failed =
+                    matches!(report.outcome, Some(Outcome::Silence | Outcome::Unavailable(_)));
+                if !has_failed || !std::mem::take(&mut may_retry) {
                     break report.outcome;
                 }
             };

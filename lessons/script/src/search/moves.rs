@@ -4,6 +4,7 @@ use protocol::provider::Settlement;
 
 use super::system::{State, System};
 use crate::JobFault;
+use crate::job::Mishap;
 
 /// One thing that happens. A client's number is its position among those that have a job, and an
 /// object's among those declared.
@@ -41,17 +42,6 @@ pub enum Move {
     Down(u8),
     /// The object restarts with its data.
     Restart(u8),
-}
-
-/// What the network does to a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mishap {
-    /// The request takes effect, but its response never arrives.
-    LostResponse,
-    /// The client times out while the request is in flight. It may arrive later, or never.
-    Timeout,
-    /// The request runs as usual, and a duplicate stays in flight.
-    Duplicate,
 }
 
 impl Move {

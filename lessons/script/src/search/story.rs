@@ -205,20 +205,18 @@ impl Story<'_, '_> {
         let (interpreter, job) = self.system.job(before, client);
         let verb = interpreter.place(job).map_or("", |it| it.call);
         let late = self.late.iter().find(|it| it.sent == position);
-        let (clause, command) = match (mishap, late) {
-            (Mishap::LostResponse, _) => ("gets no response to", "drop reply to"),
-            (Mishap::Timeout, None) => ("loses", "drop request from"),
-            (Mishap::Timeout, Some(_)) => ("times out on", "hold request from"),
+        let name = self.system.name(client).to_string();
+        let clause = match (mishap, late) {
+            (Mishap::LostResponse, _) => "gets no response to",
+            (Mishap::Timeout, None) => "loses",
+            (Mishap::Timeout, Some(_)) => "times out on",
             (Mishap::Duplicate, _) => {
-                let is_prompt = late.is_some_and(|it| it.is_prompt_duplicate());
-                let command =
-                    if is_prompt { "duplicate request from" } else { "hold duplicate from" };
-                let name = self.system.name(client);
+                let is_held = late.is_none_or(|it| !it.is_prompt_duplicate());
                 self.end_turn(&format!("the network duplicates its {verb} request"));
-                return self.push(format!("{command} {name}"));
+                return self.push(mishap.command(&name, is_held));
             }
         };
-        let command = format!("{command} {}", self.system.name(client));
+        let command = mishap.command(&name, late.is_some());
         self.fault(client, &format!("{clause} its {verb} request"), command);
     }
 
