@@ -22,18 +22,17 @@ async function startJob(t, card) {
     retrieve: (id) => paymentIntents.retrieve(id),
     confirm: (id) => paymentIntents.confirm(id),
   };
-  const row = { payment: undefined, isPaid: false };
+  const row = { id: null, paid: false };
   const invoice = {
-    paymentId: () => row.payment,
-    storePaymentId(id) {
-      if (row.payment) throw new Error("changed");
-      row.payment = id;
+    read: () => ({ ...row }),
+    write(values, { where = {} } = {}) {
+      if (Object.entries(where).some(([column, value]) => row[column] !== value)) throw new Error("unmatched");
+      Object.assign(row, values);
     },
-    markPaid: () => (row.isPaid = true),
   };
-  const bill = compile(listing(LESSON, "stored"), { stripe });
-  const books = () => ({ isPaid: row.isPaid, nCharges: provider.chargesOf("customer").length });
-  return { provider, bill: () => bill(invoice), books };
+  const bill = compile(listing(LESSON, "stored"), { stripe, invoice, WAITING: "requires_confirmation" });
+  const books = () => ({ isPaid: row.paid, nCharges: provider.chargesOf("customer").length });
+  return { provider, bill, books };
 }
 
 const [PAID, UNPAID] = [

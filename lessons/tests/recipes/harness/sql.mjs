@@ -1,6 +1,7 @@
 // Runs the SQL that lessons print, and overlaps it with another caller's.
 
 import { readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import { after } from "node:test";
 import { compileFunction } from "node:vm";
@@ -13,9 +14,14 @@ import { untilDoneOrBlocked } from "./schedules.mjs";
 
 export const readLesson = (slug) => readFileSync(join(ROOT, `lessons/course/${slug}/text.md`), "utf8");
 
-/** The code of a lesson's `## code ID` section. */
-export const listing = (slug, id) =>
-  new RegExp(`^## code ${id}: .*\n\`\`\`\\w+\n([^]*?)^\`\`\``, "m").exec(readLesson(slug))[1];
+/** The code of a lesson's `## code ID` section, or the function of the model that it names. */
+export function listing(slug, id) {
+  const section = new RegExp(`^## code ${id}: .*\n(?:model (\\S+)|\`\`\`.*\n([^]*?)^\`\`\`)`, "m");
+  const [, model, code] = section.exec(readLesson(slug));
+  if (code) return code;
+  const source = readFileSync(join(ROOT, `lessons/course/${slug}/models/${model}`), "utf8");
+  return stripTypeScriptTypes(/^async function[^]*?^}/m.exec(source)[0]);
+}
 
 export const statementsOf = (text) => text.replace(/--.*$/gm, "").split(";").slice(0, -1);
 
