@@ -59,7 +59,7 @@ test("either window of a talk takes the clicker and survives a reload, and the n
     await context.setOffline(true);
     await button(speaker, "What if a watchdog renews the lease?").click();
     await heading(page, "What if a watchdog renews the lease?");
-    await Promise.all([sees(page, "lock.renew"), sees(page, "the lease expires anyway")]);
+    await Promise.all([sees(page, "watchdog: true"), sees(page, "the lease expires anyway")]);
     await sees(speaker.frameLocator("iframe"), "the lease expires anyway");
     await sees(speaker, "returns to the talk");
     await speaker.keyboard.press("Space");

@@ -3,13 +3,16 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 import { test } from "node:test";
 import { compileFunction } from "node:vm";
 
-/** The code of a lesson's `## code ID` section. */
+/** The code of a lesson's `## code ID` section, or the function of the model that it names. */
 function listing(slug, id) {
-  const lesson = readFileSync(new URL(`../../lessons/course/${slug}/text.md`, import.meta.url), "utf8");
-  return new RegExp(`^## code ${id}: .*\\n\`\`\`js\\n([^]*?)^\`\`\``, "m").exec(lesson)[1];
+  const read = (path) => readFileSync(new URL(`../../lessons/course/${slug}/${path}`, import.meta.url), "utf8");
+  const section = new RegExp(`^## code ${id}: .*\\n(?:model (\\S+)|\`\`\`js.*\\n([^]*?)^\`\`\`)`, "m");
+  const [, model, code] = section.exec(read("text.md"));
+  return code ?? stripTypeScriptTypes(/^async function[^]*?^}/m.exec(read(`models/${model}`))[0]);
 }
 
 const compile = (code, scope) => compileFunction(`return ${code}`, Object.keys(scope))(...Object.values(scope));
@@ -23,15 +26,15 @@ function services() {
   };
   const ledger = {
     claim: fence,
-    read: () => state.balance,
-    write(balance, { token = state.highest, id, amount } = {}) {
-      if (id && keys.get(id) === amount) return;
+    read: () => ({ value: state.balance }),
+    write(_, balance, { token = state.highest, key, operation } = {}) {
+      if (key && keys.get(key) === operation) return;
       fence(token);
-      keys.set(id, amount);
+      keys.set(key, operation);
       state.balance = balance;
     },
   };
-  return { state, ledger, lock: { acquire: () => ++state.token, release() {} }, TTL: 2000 };
+  return { state, ledger, lock: { acquire: () => ++state.token, release() {} }, TTL: 2000, ROW: "balance" };
 }
 
 /** Starts `adjust`, and resolves once it is about to write. The result resumes it. */
@@ -77,16 +80,19 @@ for (const [id, outcome] of [
   });
 }
 
-test("the compare-and-swap function rereads after a rejection", async () => {
-  const stored = { old: 100, version: 1 };
+test("the compare-and-swap function throws after a rejection, and its next run rereads", async () => {
+  const stored = { value: 100, version: 1 };
   const row = {
     read: () => ({ ...stored }),
-    write: (old, condition) =>
-      condition.if === stored.version && Object.assign(stored, { old, version: stored.version + 1 }),
+    write(_, value, { version }) {
+      if (version !== stored.version) throw new Error("changed");
+      Object.assign(stored, { value, version: version + 1 });
+    },
   };
   const adjust = compile(listing("before-the-first-write", "swapping"), { row });
-  await Promise.all([adjust(-60), adjust(-30)]);
-  assert.equal(stored.old, 10);
+  await Promise.all([adjust(-60), assert.rejects(adjust(-30), /changed/)]);
+  await adjust(-30);
+  assert.equal(stored.value, 10);
 });
 
 for (const [id, args, balance] of [

@@ -422,14 +422,30 @@ impl Playback {
     }
 
     /// The cursor after the response, if `cursor` is between a request's effect and its response.
-    /// The diagram has then drawn the whole call, so the caller's line has run.
+    /// The diagram has then drawn the whole call, so the caller's line has run, and a job has moved on.
     pub fn after_response(&self, cursor: usize) -> usize {
         let effect = cursor.checked_sub(1).and_then(|index| self.event(index));
         let request = effect.filter(|it| !it.node.is_client()).and_then(|it| it.request.as_ref());
         let is_response = self.event(cursor).is_some_and(|next| {
             matches!(next.kind, TraceKind::ReplyReceived { .. }) && next.request.as_ref() == request
         });
-        cursor + usize::from(is_response)
+        let cursor = cursor + usize::from(is_response);
+        self.after_job_move(cursor).unwrap_or(cursor)
+    }
+
+    /// The cursor after the move that a job makes on the response before `cursor`, if there is one.
+    fn after_job_move(&self, cursor: usize) -> Option<usize> {
+        let is_belief = |index: &usize| {
+            matches!(
+                self.at(*index).kind,
+                TraceKind::BeliefGained { .. } | TraceKind::BeliefLost { .. }
+            )
+        };
+        let previous = (0..cursor.min(self.len())).rfind(|index| !is_belief(index))?;
+        let next = (cursor..self.len()).find(|index| !is_belief(index))?;
+        let is_move = matches!(&self.at(next).kind, TraceKind::JobMoved { state, .. } if state.input.is_some());
+        (is_move && matches!(self.at(previous).kind, TraceKind::ReplyReceived { .. }))
+            .then_some(next + 1)
     }
 
     /// The invariants that apply to this log, in [`Invariant::ALL`] order, each with the index of

@@ -1,7 +1,7 @@
 //! The code of a session's open step, with each node's current line marked from the log.
 
-use frontend_core::program::markers::marked;
 use frontend_core::stage::Listing;
+use frontend_core::stage::markers::marked;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use std::sync::Arc;

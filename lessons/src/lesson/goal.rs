@@ -28,9 +28,12 @@ pub struct Goal {
     /// The ID of each miss that has its own hint, and that hint.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub miss_hints: Vec<(String, String)>,
-    /// The first word of each line of the clients' job, if the script gives them one.
+    /// The name of each call in the clients' function, if the script has a model.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub job: Vec<String>,
+    /// The words for a win that breaks one of the model's rules.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub breaks: Vec<BreakText>,
     /// The buttons of a puzzle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<MoveText>,
@@ -52,6 +55,17 @@ pub struct Goal {
     pub won_html: String,
     /// The author's wording for rows, which must fit every run.
     pub row_labels: Vec<RowLabel>,
+}
+
+/// What it means that a run has broken one of a model's rules.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BreakText {
+    /// The rule's title.
+    pub rule: String,
+    /// The caption of such a run.
+    pub caption: String,
+    /// The label on the store's card, in place of the rule's title.
+    pub damage: Option<String>,
 }
 
 /// The words on a puzzle's button.

@@ -2,7 +2,7 @@
 //! the game of the goal that its question follows, whose nodes and captions it then starts with.
 
 use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
-use super::goals::{add_text, check_hints};
+use super::goals::{add_break, add_text, check_hints};
 use crate::lesson::{Goal, Lesson, StepFocus};
 use script::Script;
 
@@ -14,7 +14,7 @@ pub(super) struct Attack {
 
 /// Whether a directive under `## attempts` is for [`read`].
 pub(super) fn takes(directive: &Directive) -> bool {
-    ["attack", "own-game", "status", "hint", "miss", "miss-hint", "holds"]
+    ["attack", "own-game", "status", "hint", "miss", "miss-hint", "breaks", "holds"]
         .contains(&directive.name.as_str())
 }
 
@@ -59,6 +59,7 @@ fn apply(attacks: &mut Vec<Attack>, directive: &Directive) -> Result<(), String>
             "hint" => goal.hint = Some(caption()?),
             "holds" => goal.search_result = caption()?,
             "status" => add_text(&mut goal.statuses, directive)?,
+            "breaks" => add_break(&mut goal.breaks, directive)?,
             "miss" => add_text(&mut goal.misses, directive)?,
             _ => add_text(&mut goal.miss_hints, directive)?,
         }
@@ -71,6 +72,7 @@ fn apply(attacks: &mut Vec<Attack>, directive: &Directive) -> Result<(), String>
 fn inherit(attack: &mut Goal, goal: &Goal) {
     attack.statuses.extend_from_slice(&goal.statuses);
     attack.misses.extend_from_slice(&goal.misses);
+    attack.breaks.extend_from_slice(&goal.breaks);
     if attack.hint.is_none() {
         attack.hint.clone_from(&goal.hint);
         attack.miss_hints.extend_from_slice(&goal.miss_hints);

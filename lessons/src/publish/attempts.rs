@@ -2,7 +2,7 @@
 
 use super::page::Page;
 use super::talk_text::Kind;
-use super::{attacks, focus, maps, simulate};
+use super::{attacks, focus, goals, maps, simulate};
 use crate::lesson::{Attempts, Lesson};
 use script::parse;
 
@@ -52,6 +52,7 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     focus::apply_to_all(&mut steps, &directives, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
+    attacks.iter().try_for_each(|it| goals::check_breaks(&it.goal, &script))?;
     let attacks = attacks.into_iter().map(|it| it.goal.with_job(&script)).collect();
     Ok(Attempts { script: text, steps, attacks })
 }
@@ -64,7 +65,7 @@ mod tests {
     #[test]
     fn an_attempt_must_belong_to_a_repair_and_end_as_it_asserts() {
         let source = Source::read("the-paused-holder").unwrap();
-        let (mut lesson, page) = (lesson(&source).unwrap(), Page::parse(&source.markdown).unwrap());
+        let (mut lesson, page) = (lesson(&source).unwrap(), Page::of(&source).unwrap());
         focus::add(&mut lesson, &page).unwrap();
         for (from, to, problem) in [
             ("a-first-fenced", "stale-write-5", "stale-write-5 is not one of"),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::object::Operation;
+use protocol::trace::Verb;
 use script::job::Interpreter;
 
 use super::page::fenced_block;
@@ -11,20 +11,29 @@ use crate::lesson::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
+/// The calls by which a client updates a balance under a lease, each with its request.
+static CALLS: [(&str, Verb); 7] = [
+    ("acquire", Verb::Acquire),
+    ("claim", Verb::Claim),
+    ("read", Verb::Read),
+    ("renew", Verb::Renew),
+    ("write", Verb::Write),
+    ("add", Verb::Apply),
+    ("release", Verb::Release),
+];
 
-/// `text` is one fenced block. A line can end with `// fix`, and then with `// @OPERATION` or
-/// `// at ACTIVITY`. In SQL, these start with `--`.
+/// `text` is one fenced block. A line can end with `// fix`, and then with `// at ACTIVITY`. In SQL, these
+/// start with `--`. In a `js client` block, a call such as `.read(` is a request.
 pub(super) fn read(id: &str, title: &str, text: &str) -> Result<Listing, String> {
     let (language, code) = fenced_block(text)?;
-    let keywords = if language == "js" { JAVASCRIPT } else { &[] };
+    let keywords = if language.starts_with("js") { JAVASCRIPT } else { &[] };
     let comment = if language == "sql" { "--" } else { "//" };
     let mut lines = Vec::new();
     for (index, text) in code.lines().enumerate() {
-        let mut line = read_line(text, keywords, comment)?;
-        if line.operation.is_some() {
-            line.arguments = arguments(code.lines().skip(index));
-        }
-        lines.push(line);
+        let line = read_line(text, keywords, comment)?;
+        let call = CALLS.iter().map(|it| it.0).find(|call| text.contains(&format!(".{call}(")));
+        let call = call.filter(|_| language == "js client");
+        lines.push(with_request(line, call, code.lines().skip(index)));
     }
     Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines })
 }
@@ -34,17 +43,18 @@ fn read_line(line: &str, keywords: &[&str], comment: &str) -> Result<ListingLine
         Some((line, name)) => (line, Some(name.to_owned())),
         None => (line, None),
     };
-    let (line, operation) = match line.rsplit_once(&format!(" {comment} @")) {
-        Some((line, name)) => {
-            if Operation::ALL.iter().all(|it| it.as_str() != name) {
-                return Err(format!("`{name}` is not an operation"));
-            }
-            (line, Some(name.to_owned()))
-        }
-        None => (line, None),
-    };
     let code = line.strip_suffix(&format!(" {comment} fix")).unwrap_or(line);
-    Ok(ListingLine { operation, activity, is_fix: code != line, ..plain_line(code, keywords)? })
+    Ok(ListingLine { activity, is_fix: code != line, ..plain_line(code, keywords)? })
+}
+
+/// Notes the request that `call` sends. `code` starts with that call's line.
+fn with_request<'a>(
+    line: ListingLine,
+    call: Option<&str>,
+    code: impl Iterator<Item = &'a str>,
+) -> ListingLine {
+    let Some((_, verb)) = CALLS.iter().find(|it| Some(it.0) == call) else { return line };
+    ListingLine { operation: Some(verb.as_str().to_owned()), arguments: arguments(code), ..line }
 }
 
 fn plain_line(code: &str, keywords: &[&str]) -> Result<ListingLine, String> {
@@ -68,18 +78,22 @@ pub(super) fn of_model(
     let code = script.code("").ok_or_else(|| format!("{own} is not a model"))?;
     let mut unchanged = Vec::from_iter(source(before)?.lines().map(str::trim));
     let gaps = Vec::from_iter(script.interpreters("").into_iter().flat_map(Interpreter::gaps));
+    // A row's `read` and `write` are SQL statements, which are other requests.
+    let has_rows = code.has_rows();
     let mut lines = Vec::new();
     for (index, text) in code.listing() {
         let twin = unchanged.iter().position(|other| *other == text.trim());
         let is_fix = twin.map(|position| unchanged.remove(position)).is_none();
-        let step_line = gaps.iter().find(|gap| gap.source_line == index).map(|gap| gap.line);
-        lines.push(ListingLine { is_fix, step_line, ..plain_line(text, JAVASCRIPT)? });
+        let gap = gaps.iter().find(|gap| gap.source_line == index);
+        let step_line = gap.map(|gap| gap.line);
+        let line = ListingLine { is_fix, step_line, ..plain_line(text, JAVASCRIPT)? };
+        let call = gap.map(|gap| &*gap.call).filter(|_| !has_rows);
+        lines.push(with_request(line, call, code.source.lines().skip(index)));
     }
     Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines })
 }
 
-/// The safeguards that the first call in `lines` passes. They are read from the code, because a
-/// marker could disagree with it.
+/// The safeguards that the first call in `lines` passes.
 fn arguments<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Argument> {
     let code = lines.filter_map(|line| line.split("//").next()).flat_map(str::chars);
     let call: String = code.take_while(|it| *it != ';').skip_while(|it| *it != '(').collect();
@@ -97,36 +111,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn markers_become_fields() {
-        let listing = read("a", "A", "```text\na < b // fix // @write\nc // d\n```\n").unwrap();
+    fn a_fix_comment_becomes_a_field() {
+        let listing = read("a", "A", "```text\na < b // fix\nc // d\n```\n").unwrap();
         let [first, second] = listing.lines.as_slice() else { panic!("{listing:?}") };
         assert_eq!((first.html.as_str(), first.is_fix), ("a &lt; b", true));
-        assert_eq!(first.operation.as_deref(), Some("write"));
-        assert!(second.html.contains("// d") && !second.is_fix && second.operation.is_none());
+        assert!(second.html.contains("// d") && !second.is_fix);
     }
 
     #[test]
     fn sql_has_its_own_comments() {
-        let lines = read("a", "A", "```sql\n-- B\nc; -- fix -- @read\n```").unwrap().lines;
+        let lines = read("a", "A", "```sql\n-- B\nc; -- fix\n```").unwrap().lines;
         assert_eq!(lines[0].html, "<span class=\"c\">-- B</span>");
         assert_eq!((lines[1].html.as_str(), lines[1].is_fix), ("c;", true));
-        assert_eq!(lines[1].operation.as_deref(), Some("read"));
     }
 
     #[test]
-    fn arguments_come_from_the_marked_call() {
-        let code =
-            "```js\nversion = a(); // @read\nb(id, // @write\n{ if: version });\nc(token);\n```";
-        let lines = read("a", "A", code).unwrap().lines;
+    fn only_a_clients_calls_are_requests() {
+        let code = "version = a.read();\nb.add(id,\n{ if: version });\nc(token);\n```";
+        let lines = read("a", "A", &format!("```js client\n{code}")).unwrap().lines;
+        let operations = Vec::from_iter(lines.iter().map(|it| it.operation.as_deref()));
+        assert_eq!(operations, [Some("read"), Some("apply"), None, None]);
         assert_eq!(lines[0].arguments, []);
         assert_eq!(lines[1].arguments, [Argument::Key, Argument::Version]);
+        let lines = read("a", "A", &format!("```js\n{code}")).unwrap().lines;
+        assert!(lines.iter().all(|line| line.operation.is_none()));
     }
 
     #[test]
     fn a_malformed_listing_is_rejected() {
         for (text, problem) in [
             ("a();", "one fenced code block"),
-            ("```js\na(); // @wirte\n```", "`wirte` is not an operation"),
             (&format!("```js\n{}\n```", "a".repeat(41)), "to 40 columns"),
         ] {
             assert!(read("a", "A", text).unwrap_err().contains(problem), "{text}");

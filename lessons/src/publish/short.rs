@@ -40,6 +40,7 @@ pub(super) fn read(text: &Section, page: &Page, full: &Lesson) -> Result<Lesson,
         then: selection.part_two(full),
         entry: full.entry.clone(),
         claims: full.claims.clone(),
+        models: full.models.clone(),
         ..Lesson::default()
     };
     selection.drop_questions(&mut script, &mut lesson);
@@ -132,6 +133,7 @@ impl Selection {
         let variants: Vec<_> = self.steps.iter().map(|(variant, _)| variant.clone()).collect();
         let narrow = |filter: &mut VariantFilter| screens::narrow(filter, &variants);
         script.variants.retain(|variant| variants.contains(&variant.id));
+        script.models.retain_mut(|model| narrow(&mut model.only));
         script.colocations.retain_mut(|machine| narrow(&mut machine.only));
         script.steps.retain_mut(|step| {
             let kept = variants.iter().filter(|variant| self.keeps(variant, &step.id));

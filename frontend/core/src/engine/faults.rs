@@ -1,6 +1,6 @@
 //! The short list of experiments that fit a lab's current state.
 //!
-//! An experiment schedules commands and clients' calls. It sets up what it needs and injects a fault,
+//! An experiment is a list of script commands. It sets up what it needs and injects a fault,
 //! or continues from an earlier fault. Its description says what it does, and never predicts what
 //! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
 //! outcome as an [`ExperimentKind`](protocol::trace::ExperimentKind).
@@ -18,10 +18,11 @@ mod ledger;
 mod protected;
 mod recovery;
 mod redlock;
-mod schedule;
+mod routine;
 mod shard;
 mod transfer;
 mod unavailable;
+mod update;
 
 use protocol::ids::NodeId;
 
@@ -52,7 +53,7 @@ pub fn list(lab: &Lab<'_>) -> FaultList {
 
 fn new_faults(lab: &Lab<'_>, n_max: usize) -> Vec<Experiment> {
     // The other faults run the course's clients, which would not be the user's.
-    if lab.has_jobs() {
+    if lab.has_own_jobs() {
         return job::faults(lab).into_iter().take(n_max).collect();
     }
     let mut by_kind =
@@ -87,7 +88,7 @@ pub fn on_card(lab: &Lab<'_>, node: &NodeId) -> Option<Experiment> {
 fn offered(lab: &Lab<'_>, entries: Vec<Experiment>) -> Vec<Experiment> {
     let mut kept = Vec::<Experiment>::new();
     for entry in entries {
-        let is_new = kept.iter().all(|it| it.title != entry.title && it.schedule != entry.schedule);
+        let is_new = kept.iter().all(|it| it.title != entry.title && it.turns != entry.turns);
         if is_new && lab.can_host(&entry) {
             kept.push(entry);
         }

@@ -4,14 +4,11 @@
 //! Invariant: every win leaves the script's state, as far as a later step shows it.
 
 pub mod attack;
-mod billing;
+mod job;
 mod lab;
 mod load;
 mod plain_transfer;
 mod puzzle;
-mod race;
-mod repairs;
-mod retry;
 #[cfg(test)]
 pub(crate) mod tests;
 mod two_phase;
@@ -23,15 +20,12 @@ use serde::{Deserialize, Serialize};
 
 pub use lab::{Lab, LessonLab};
 
-use crate::engine::program::FENCED_WRITE;
 use crate::engine::stage;
 use crate::playback::Names;
-use billing::Billing;
+use job::JobGame;
 use load::Load;
 use plain_transfer::PlainTransfer;
 use puzzle::Puzzle;
-use race::Race;
-use retry::Retry;
 use two_phase::TwoPhase;
 
 /// The `@status` before the first move.
@@ -101,8 +95,8 @@ pub struct Board {
     status: Option<&'static str>,
     /// The ID of the lesson's `@miss`.
     miss: Option<&'static str>,
-    /// The ledger's label, for damage that no invariant detects.
-    damage: Option<&'static str>,
+    /// The store's label, in the lesson's words.
+    damage: Option<String>,
 }
 
 impl Board {
@@ -154,53 +148,34 @@ pub struct Game {
 }
 
 enum Kind {
-    Race(Box<Race>),
-    Retry(Box<Retry>),
     PlainTransfer(PlainTransfer),
     TwoPhase(TwoPhase),
     Puzzle(Puzzle),
     Load(Load),
-    Billing(Box<Billing>),
-}
-
-impl From<Race> for Kind {
-    fn from(game: Race) -> Self {
-        Self::Race(game.into())
-    }
-}
-
-impl From<Retry> for Kind {
-    fn from(game: Retry) -> Self {
-        Self::Retry(game.into())
-    }
+    Job(Box<JobGame>),
 }
 
 impl Game {
     /// The game of a goal, before its first move.
     pub fn new(goal: &Goal) -> Option<Self> {
         let kind = match goal.id.as_str() {
-            "lose-deposit" => repairs::deposit(repairs::PLAIN).into(),
-            "beat-fence" => repairs::purchases(repairs::WITH_TOKEN).into(),
-            "pay-twice" => repairs::refund(FENCED_WRITE).into(),
             "lose-transfer" => Kind::PlainTransfer(PlainTransfer::default()),
             "phase-one" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::One)),
             "phase-two" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::Two)),
             "serve-rush" => Kind::Load(Load::new()),
-            _ if !goal.job.is_empty() => Kind::Billing(Billing::new(&goal.job).into()),
-            id => Puzzle::new(id).map(Kind::Puzzle).or_else(|| repairs::game(id))?,
+            id if let Some(puzzle) = Puzzle::new(id) => Kind::Puzzle(puzzle),
+            _ => Kind::Job(JobGame::new(goal)?.into()),
         };
         Some(Self { kind, goal: goal.clone() })
     }
 
     pub fn board(&self) -> Board {
         let mut board = match &self.kind {
-            Kind::Race(game) => game.board(),
-            Kind::Retry(game) => game.board(),
             Kind::PlainTransfer(game) => game.board(),
             Kind::TwoPhase(game) => game.board(),
             Kind::Puzzle(game) => game.board(&self.goal.moves),
             Kind::Load(game) => game.board(),
-            Kind::Billing(game) => game.board(),
+            Kind::Job(game) => game.board(),
         };
         let Goal { statuses, misses, miss_hints, hint, .. } = &self.goal;
         let text = |texts: &[(String, String)], id: Option<&str>| {
@@ -221,13 +196,11 @@ impl Game {
             return Ok(false);
         }
         match &mut self.kind {
-            Kind::Race(game) => game.play(choice, lab).await,
-            Kind::Retry(game) => game.play(choice, lab).await,
             Kind::PlainTransfer(game) => game.play(choice, lab).await,
             Kind::TwoPhase(game) => game.play(choice, lab).await,
             Kind::Puzzle(game) => game.play(choice, lab).await,
             Kind::Load(game) => game.play(choice, lab).await,
-            Kind::Billing(game) => game.play(choice, lab).await,
+            Kind::Job(game) => game.play(choice, lab).await,
         }?;
         Ok(true)
     }

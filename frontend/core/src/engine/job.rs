@@ -1,12 +1,13 @@
 //! Shows a script's jobs on the stage: their listing, each client's place in it, and its controls.
 
+pub(crate) mod controller;
 pub mod report;
 #[cfg(test)]
 mod tests;
 
 use lessons::html::highlight::{JAVASCRIPT, line_html};
 use protocol::ids::{Label, NodeId};
-use protocol::trace::{JobTurn, TraceKind};
+use protocol::trace::{JobTurn, TraceEvent, TraceKind};
 use script::Script;
 use script::job::{Gap, Interpreter};
 
@@ -31,6 +32,22 @@ pub(super) struct Place<'a> {
     pub(super) is_working: bool,
 }
 
+impl<'a> Place<'a> {
+    pub(super) fn after<'e>(
+        interpreter: Interpreter<'a>,
+        events: impl DoubleEndedIterator<Item = &'e TraceEvent>,
+    ) -> Self {
+        let mut own = events.rev().filter(|it| it.node.name() == interpreter.client.as_str());
+        let latest = own.find_map(|event| match &event.kind {
+            TraceKind::JobMoved { turn, state, .. } => Some((*turn, &**state)),
+            _ => None,
+        });
+        let next = interpreter.logged_place(latest.map(|(_, state)| state));
+        let goes_on = matches!(latest, Some((JobTurn::Continues | JobTurn::Stops, _)));
+        Self { interpreter, is_working: goes_on && next.is_some(), next }
+    }
+}
+
 /// The place of each client that has a job, after `cursor` events.
 pub(super) fn places<'a>(
     script: &'a Script,
@@ -38,18 +55,20 @@ pub(super) fn places<'a>(
     log: &Playback,
     cursor: usize,
 ) -> Vec<Place<'a>> {
-    let place = |interpreter: Interpreter<'a>| {
-        let mut own =
-            log.slice(0..cursor).rev().filter(|it| it.node.name() == interpreter.client.as_str());
-        let latest = own.find_map(|event| match &event.kind {
-            TraceKind::JobMoved { turn, state, .. } => Some((*turn, &**state)),
-            _ => None,
-        });
-        let next = interpreter.logged_place(latest.map(|(_, state)| state));
-        let goes_on = matches!(latest, Some((JobTurn::Continues | JobTurn::Stops, _)));
-        Place { interpreter, is_working: goes_on && next.is_some(), next }
-    };
-    script.interpreters(variant).into_iter().map(place).collect()
+    let all = script.interpreters(variant).into_iter();
+    all.map(|interpreter| Place::after(interpreter, log.slice(0..cursor))).collect()
+}
+
+/// Whether a lesson's listing shows the functions of the model of `variant`.
+pub(crate) fn is_model_of(
+    listing: &lessons::lesson::Listing,
+    script: &Script,
+    variant: &str,
+) -> bool {
+    script.code(variant).is_some_and(|code| {
+        let own = code.listing().into_iter().map(|(_, text)| line_html(text, JAVASCRIPT));
+        own.eq(listing.lines.iter().map(|line| line.html.as_str()))
+    })
 }
 
 pub(super) fn is_paused(snapshot: &Snapshot, client: &Label) -> bool {
@@ -100,7 +119,7 @@ pub fn controls(
         let (client, shown) = (interpreter.client, interpreter.code.listing());
         let can_run = next.is_some() && !is_paused(latest, client);
         let (line, detail) = next.as_ref().map_or((0, "done"), |(line, call)| (*line, call));
-        let press = Press::Command(format!("{client} next"));
+        let press = Press::Command(controller::step(client.as_str()));
         let step = Control::on_card(Act::Step, client.as_str(), client.as_str(), press);
         all.push(step.with_detail(detail).enabled_if(can_run));
         let first = interpreter.logged_place(None).map(|(line, _)| line);

@@ -8,12 +8,11 @@
 
 mod call;
 mod interpreter;
-mod lesson;
 mod listing;
-pub mod markers;
 
 use std::sync::Arc;
 
+use protocol::trace::Verb;
 use script::{ClientCommand, Job, JobRequest, OnFailure};
 
 pub(crate) use call::Options;
@@ -58,6 +57,20 @@ pub enum Line {
 }
 
 impl Line {
+    /// The line that sends this operation.
+    pub(crate) fn sending(operation: &Verb) -> Option<Self> {
+        Some(match operation {
+            Verb::Acquire | Verb::Lock => Self::Acquire,
+            Verb::Claim => Self::Claim,
+            Verb::Read => Self::Read,
+            Verb::Renew => Self::Renew,
+            Verb::Write => Self::Write,
+            Verb::Apply => Self::Add,
+            Verb::Release | Verb::Unlock => Self::Release,
+            _ => return None,
+        })
+    }
+
     /// The method that a listing calls on this line.
     pub(crate) fn name(self) -> &'static str {
         match self {

@@ -5,6 +5,7 @@
 
 mod control;
 mod listing;
+pub mod markers;
 
 pub use control::{Act, Control, Place};
 pub use listing::{Change, Line, Listing, Marker};

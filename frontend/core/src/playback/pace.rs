@@ -3,7 +3,7 @@
 //! An ordinary request takes two beats: its arrow travels, and then its outcome, its response and the
 //! client's new belief appear together. They share one row, so separate beats would add no picture.
 
-use protocol::trace::{Marker, TraceEvent, TraceKind};
+use protocol::trace::{JobTurn, Marker, TraceEvent, TraceKind};
 
 use super::Playback;
 
@@ -29,6 +29,8 @@ impl Playback {
             | TraceKind::RulesChanged { .. } => 0,
             kind if kind.is_time_marker() => self.drain_ms(index).unwrap_or(0),
             kind if matches!(kind.marker(), Some(Marker::Step { .. } | Marker::Variant(_))) => 0,
+            // It only moves a marker in the code, which `after_response` has done already.
+            TraceKind::JobMoved { turn: JobTurn::Begins | JobTurn::Continues, .. } => 0,
             // A message is animated when it is delivered or held.
             TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0,
             TraceKind::RequestSent { .. } | TraceKind::MessageDelivered { .. } => MESSAGE_MS,

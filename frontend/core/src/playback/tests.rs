@@ -46,8 +46,9 @@ fn snapshots_share_unchanged_objects_and_event_records() {
 /// The lesson says that the ledger is unguarded, so the first diagram must not show a fence.
 #[test]
 fn initial_snapshot_has_the_scripts_guard() {
-    let text = include_str!("../../../../lessons/course/the-paused-holder/script.txt");
-    let script = script::parse(text).expect("a script");
+    let mut lessons = crate::testing::test_logs::COURSE.lessons.iter();
+    let lesson = lessons.find(|it| it.entry.slug == "the-paused-holder").expect("a lesson");
+    let script = lesson.parse_script().expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
         let snapshot = Playback::for_script(&script, variant).snapshot_at(0);
         let ledger = snapshot.object(&node("resource/ledger")).expect("a ledger");

@@ -19,7 +19,7 @@ use crate::analysis::explain::caption;
 use crate::diagram::sequence;
 use crate::engine::faults;
 use crate::engine::goal::{self, Game, Standing};
-use crate::engine::program::TTL_MS;
+use crate::engine::job::controller::TTL_MS;
 use crate::kinds;
 use crate::kinds::card::{Card, Moment};
 use crate::playback::{Playback, Snapshot};

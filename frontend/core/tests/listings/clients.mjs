@@ -7,8 +7,9 @@
 // - `outside`: the objects that its caller talks to, such as the lease that it runs under.
 
 import { readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 
-import { shard, store, versioned } from "./services.mjs";
+import { resource, shard, store, versioned } from "./services.mjs";
 
 const ADJUST = { call: "adjust(argument)", arguments: [100, 20, -5] };
 const KEYED = { call: "adjust(id, argument)" };
@@ -25,6 +26,12 @@ const legs = (payer, payee, amount) => [
   { account: payer, delta: -amount },
   { account: payee, delta: amount },
 ];
+
+/** The objects of the models that update a balance. */
+const resources = (_, send) => ({
+  ROW: "balance",
+  ...Object.fromEntries(["ledger", "row", "redis"].map((name) => [name, resource(send, name)])),
+});
 
 function bucket({ token }, send) {
   const prices = store(send, "prices", "ticket");
@@ -47,27 +54,17 @@ function kubernetes({ earlier, client }, send) {
 }
 
 const LESSONS = {
-  "the-paused-holder": {
-    ...ADJUST,
-    listings: {
-      renewing: { startTimer: "adjust()" },
-      swapping: { scope: ({ ledger }) => ({ ledger: versioned(ledger) }) },
-    },
-  },
-  "before-the-first-write": {
-    ...ADJUST,
-    arguments: [-60, -30, 20, -5],
-    scope: (_, send) => ({ row: versioned(store(send, "row", "balance")) }),
-  },
+  "the-paused-holder": { ...ADJUST, scope: resources },
+  "before-the-first-write": { ...ADJUST, arguments: [-60, -30, 20, -5], scope: resources },
   "lost-replies": {
     ...ADJUST,
     arguments: [20, -5, 30, 1],
-    scope(_, send) {
-      const { read, write } = store(send, "redis", "mark");
-      const ACCOUNTS = { getByName: () => shard(send, "wallet") };
-      return { job: {}, ACCOUNTS, DurableObject: Object, redis: { get: read, set: () => write(1) } };
-    },
-    listings: { keyed: KEYED, finished: KEYED, marking: KEYED, "account-keys": OBJECT },
+    scope: (scope, send) => ({
+      ...resources(scope, send),
+      ACCOUNTS: { getByName: () => shard(send, "wallet") },
+      DurableObject: Object,
+    }),
+    listings: { keyed: KEYED, finished: KEYED, "account-keys": OBJECT },
   },
   "two-accounts-one-decision": TRANSFER,
   "the-coordinator-dies": {
@@ -147,11 +144,21 @@ const LESSONS = {
   "what-is-a-durable-object": OBJECT,
 };
 
-/** Every JavaScript listing of a lesson. */
-export function clientListings(slug) {
-  const text = readFileSync(new URL(`../../../../lessons/course/${slug}/text.md`, import.meta.url), "utf8");
-  const sections = [...text.matchAll(/^## code (\S+): .*\s+```js\n([^]*?)^```/gm)];
+const readFile = (slug, path) =>
+  readFileSync(new URL(`../../../../lessons/course/${slug}/${path}`, import.meta.url), "utf8");
+
+/** A model's function, as JavaScript. */
+const functionOf = (slug, name) =>
+  stripTypeScriptTypes(/^async function[^]*?^}/m.exec(readFile(slug, `models/${name}`))[0]);
+
+/** Every JavaScript listing of a lesson, and the listings of models among those that are `shown`. */
+export function clientListings(slug, shown) {
+  const text = readFile(slug, "text.md");
+  const sections = [...text.matchAll(/^## code (\S+): .*\s+```js(?: client)?\n([^]*?)^```/gm)];
   const codes = new Map(sections.map(([, id, code]) => [id, code]));
+  for (const [, id, name] of text.matchAll(/^## code (\S+): .*\s+model (\S+)/gm)) {
+    if (shown.has(id)) codes.set(id, functionOf(slug, name));
+  }
   if (codes.size > 0 && !LESSONS[slug]) throw new Error(`add ${slug} to clients.mjs`);
   return Array.from(codes, ([id, code]) => {
     const listing = { ...LESSONS[slug], ...LESSONS[slug].listings?.[id] };

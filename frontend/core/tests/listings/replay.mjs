@@ -9,7 +9,8 @@ import { compareRenewals } from "./timers.mjs";
 
 const found = [];
 for (const { name, slug, isPlayed, events } of await json(process.stdin)) {
-  const listings = clientListings(slug).filter(({ id }) => events.some(({ shown }) => shown.includes(id)));
+  const shown = new Set(events.flatMap((event) => event.shown));
+  const listings = clientListings(slug, shown).filter(({ id }) => shown.has(id));
   const [functions, timers] = [listings.filter((it) => it.call), listings.filter((it) => it.startTimer)];
   for (const client of new Set(events.map((event) => event.client))) {
     const own = events.filter((event) => event.client === client);

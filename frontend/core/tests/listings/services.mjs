@@ -36,6 +36,19 @@ export function store(send, name, defaultKey) {
   };
 }
 
+/** A model's `resource`, as lessons/function/fencepost.d.ts declares it. */
+export const resource = (send, name) => ({
+  claim: store(send, name).claim,
+  async read(key) {
+    const { value, version } = await store(send, name, key).get();
+    return { value: value ?? 0, version };
+  },
+  async write(key, value, { token = 0, key: write_id, version: if_version, operation } = {}) {
+    const reply = await send("write", name, { key, value, token, write_id, if_version, operation });
+    accepted(reply, "applied", "duplicate");
+  },
+});
+
 /** The same key, for compare-and-swap. */
 export const versioned = ({ get, put }) => ({
   read: () => get().then(({ value, version }) => ({ old: value ?? 0, version })),

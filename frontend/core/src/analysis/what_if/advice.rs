@@ -31,13 +31,14 @@ pub async fn advice(
     let has_purpose = !purpose(script, variant).is_empty();
     let has_accounts = script.declarations.of_kind(ObjectKind::Account).next().is_some();
     let named = script.named_invariants(variant);
+    let has_jobs = script.has_jobs(variant);
     let script = without_assertions(script, variant);
     let baseline = Baseline { log: simulate(&script)?.checking(&named), script };
     let log = &baseline.log;
     let mut advice = Advice::default();
     let mut sentences = Vec::new();
     let tone = outcome(log).tone;
-    if !baseline.script.models.is_empty() {
+    if has_jobs {
         // A job's fix is another job, which only the search can judge.
         sentences.extend(explanation(log).filter(|_| tone != Tone::Protection));
     } else if tone == Tone::Protection {

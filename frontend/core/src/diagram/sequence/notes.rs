@@ -40,6 +40,9 @@ pub(super) fn rows<'a>(
         trips.iter().flat_map(|trip| trip.events.iter().map(move |index| (*index, trip))).collect();
     let context = Context { log, snapshot, trips, intervals };
     let verdict = log.verdict(events.end);
+    // A lesson can name damage, even if no invariant detects it.
+    let named =
+        || snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none());
     let mut rows: Vec<Row<'a>> = Vec::new();
     for index in events.clone() {
         let node = &log.at(index).node;
@@ -55,7 +58,11 @@ pub(super) fn rows<'a>(
         let rise = log.intervals().fence_rise_at(index).map(|mark| Note::FenceRises(mark, key));
         rows.extend(rise.map(|rise| note(index, node, rise, Tone::Held)));
         let ending = log.verdict_on(0..events.end);
-        let standing = log.damage_at(index).into_iter().filter(|(it, _)| ending.upholds(it));
+        let standing = log.damage_at(index).into_iter().filter(|(it, _)| {
+            // A lesson's own words replace a rule's title.
+            let is_reworded = it.broken_rule().is_some() && named().any(|own| own.node == it.node);
+            ending.upholds(it) && !is_reworded
+        });
         for (finding, mut shown) in standing {
             if verdict.is_earlier(finding) {
                 shown.tone = Tone::Earlier;
@@ -63,9 +70,7 @@ pub(super) fn rows<'a>(
             rows.push(damage(index, shown));
         }
     }
-    // A lesson can name damage that no invariant detects.
-    let named = snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none());
-    for shown in named {
+    for shown in named() {
         // It follows its cause: the node's latest change or a request that failed, which can be in an
         // earlier step.
         let is_cause = |index: &usize| {
@@ -115,6 +120,13 @@ impl<'a> Context<'a, '_> {
         let routine = || Row { is_news: false, ..noted(Tone::Plain) };
         let tone = match &event.kind {
             ClockSet { .. } if self.snapshot.emphasis.hides_timers => return None,
+            // A lesson has no room for this note, and the new request for the lease says the same.
+            JobMoved { turn: JobTurn::Retries, state, .. }
+                if self.snapshot.emphasis.step_titles.is_none()
+                    && state.call.as_ref().is_some_and(|call| call.as_str() == "acquire") =>
+            {
+                return None;
+            }
             ClientPaused
             | JobMoved { turn: JobTurn::Crashes, .. }
             | ClientResumed { .. }

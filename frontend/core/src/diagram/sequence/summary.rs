@@ -80,6 +80,11 @@ fn call(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
         }
         let is_own = row.client() == Some(client) && !has_sequel(&rows[position..]);
         let Some(arrow) = undisturbed(row).filter(|it| is_own && it.part == Part::Request) else {
+            // A write that did damage keeps its row, and the requests that led to it can shrink.
+            let next = rows.get(position + 1).map(|next| &next.content);
+            has_ended |= row.client() == Some(client)
+                && row.arrow().is_some_and(|it| it.call.operation == Verb::Write)
+                && matches!(next, Some(Content::Note(_, Note::Damage(_))));
             break;
         };
         let operation = arrow.call.operation;

@@ -3,15 +3,17 @@
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 use protocol::trace::ExperimentKind;
-use script::Declarations;
 use script::client::Outcome;
 use script::driver::Driver;
 use script::runner::{RunError, Runner};
+use script::{Declarations, duration_text};
 
-use super::schedule::{CallId, Schedule, Turn};
+use super::update::{Update, UpdateId};
 use crate::engine::command;
-use crate::engine::program::Call;
 use crate::wording::{list, plain};
+
+/// The TTL of a lease that an experiment waits out, on a fast connection.
+const SHORT_TTL_MS: u64 = 1_000;
 
 /// A fault with its setup.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -23,7 +25,11 @@ pub struct Experiment {
     pub is_on_card: bool,
     /// `None` if the commands inject no fault.
     pub(super) experiment_kind: Option<ExperimentKind>,
-    pub(super) schedule: Schedule,
+    pub(super) turns: Vec<Turn>,
+    /// The clients' updates, as far as the turns have taken them.
+    pub(super) updates: Vec<Update>,
+    /// The update whose lease must expire soon after its client pauses.
+    pub(super) expiring: Option<UpdateId>,
     /// An idempotency key that no earlier experiment has used.
     pub(super) key: String,
     pub(super) ttl_ms: u64,
@@ -41,6 +47,29 @@ pub struct Experiment {
     pub(super) has_opened_ledger: bool,
     /// What has to happen besides the fault. The description starts with it.
     pub(super) side_effects: Vec<SideEffect>,
+}
+
+/// One command.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Turn {
+    pub(super) command: String,
+    /// The response that the later turns depend on.
+    pub(super) required: Option<&'static str>,
+    /// The TTL that the command asks for. It is kept apart, because it can depend on the connection.
+    pub(super) ttl_ms: Option<u64>,
+}
+
+impl Turn {
+    pub(super) fn new(command: String, required: Option<&'static str>) -> Self {
+        Self { command, required, ttl_ms: None }
+    }
+
+    fn text(&self) -> String {
+        match self.ttl_ms {
+            Some(ms) => format!("{} ttl={}", self.command, duration_text(ms)),
+            None => self.command.clone(),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -66,60 +95,28 @@ impl SideEffect {
 impl Experiment {
     /// Appends a command.
     pub(super) fn push(&mut self, command: String) {
-        self.schedule.turns.push_back(Turn::Command(command, None));
+        self.turns.push(Turn::new(command, None));
     }
 
-    /// Appends a client's turn. A paused client resumes first.
-    pub(super) fn give_turn(&mut self, client: &NodeId, turn: Turn) {
+    /// Prepares a client's turn. A paused client resumes first.
+    pub(super) fn wake(&mut self, client: &NodeId) {
         if self.paused.contains(client) {
             self.side_effects.push(SideEffect::Resumes(client.clone()));
         }
         self.resume(client);
         self.actors.push(client.clone());
-        self.schedule.turns.push_back(turn);
     }
 
-    /// Appends a request that is not part of a program.
+    /// Appends a client's command that is not part of an update.
     pub(super) fn send(&mut self, client: &NodeId, request: String) {
-        self.give_turn(client, Turn::Command(format!("{} {request}", client.name()), None));
+        self.wake(client);
+        self.push(format!("{} {request}", client.name()));
     }
 
     /// Appends a request without whose `response` the client would not continue.
     pub(super) fn require(&mut self, client: &NodeId, request: String, response: &'static str) {
-        self.give_turn(
-            client,
-            Turn::Command(format!("{} {request}", client.name()), Some(response)),
-        );
-    }
-
-    /// Adds a call, which runs only in the turns that it is given.
-    pub(super) fn add_call(&mut self, call: Call) -> CallId {
-        self.schedule.calls.push(call);
-        self.schedule.calls.len() - 1
-    }
-
-    /// An idempotency key for the next call.
-    pub(super) fn next_key(&self) -> String {
-        match self.schedule.calls.len() {
-            0 => self.key.clone(),
-            n_calls => format!("{}-{n_calls}", self.key),
-        }
-    }
-
-    /// Loses the response to the call's next line, an update, and continues with [`Self::retry`].
-    pub(super) fn lose_response(&mut self, client: &NodeId, call: CallId) -> &'static str {
-        self.push(format!("drop reply to {}", client.name()));
-        self.give_turn(client, Turn::Attempt(call));
-        self.retry(client, call)
-    }
-
-    /// Lets a call that has failed try again. Returns how it does, as the end of a sentence.
-    pub(super) fn retry(&mut self, client: &NodeId, call: CallId) -> &'static str {
-        self.give_turn(client, Turn::Attempt(call));
-        match self.schedule.calls[call].program().sends_key() {
-            true => "retries with the same idempotency key",
-            false => "runs its function again",
-        }
+        self.wake(client);
+        self.turns.push(Turn::new(format!("{} {request}", client.name()), Some(response)));
     }
 
     pub(super) fn pause(&mut self, client: &NodeId) {
@@ -162,25 +159,32 @@ impl Experiment {
     }
 
     /// Declares the missing nodes, and runs the commands as one step.
-    pub async fn run<D: Driver + 'static>(self, runner: &mut Runner<D>) -> Result<(), RunError> {
+    pub async fn run<D: Driver + 'static>(
+        mut self,
+        runner: &mut Runner<D>,
+    ) -> Result<(), RunError> {
         let failed = |problem| RunError { line: 0, command: self.title.clone(), problem };
-        for node in self.nodes.into_iter().chain(self.actors) {
+        for node in self.nodes.iter().chain(&self.actors) {
             if !is_declared(&runner.script().declarations, node.name()) {
-                runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
+                runner.declare(node.clone(), RulesUpdate::default()).await.map_err(failed)?;
             }
         }
         // The setup measures the connection.
         runner.ensure_set_up().await?;
-        let (mut schedule, declarations) = (self.schedule, runner.script().declarations.clone());
-        if !runner.script().holds_time {
-            schedule.fit_ttl(runner.experiment_request_ms());
+        let expiring = self.expiring.filter(|_| !runner.script().holds_time);
+        if let Some((turn, n_requests)) = expiring.and_then(|id| self.updates[id].lease()) {
+            // The lease outlasts its holder's requests by up to a second.
+            let work_ms = runner.experiment_request_ms() * n_requests as u64;
+            let ttl_ms = (work_ms + work_ms.min(SHORT_TTL_MS)).next_multiple_of(100);
+            self.turns[turn].ttl_ms = Some(ttl_ms.max(SHORT_TTL_MS));
         }
+        let (mut turns, declarations) = (self.turns.iter(), runner.script().declarations.clone());
         let mut parsed = Ok(());
-        let mut next = |outcome: Option<&Outcome>| {
-            let (text, expected) = schedule.advance(outcome)?;
-            let command =
-                command::parse(&declarations, &text).map_err(|problem| parsed = Err(problem));
-            Some((command.ok()?, expected))
+        let mut next = |_: Option<&Outcome>| {
+            let turn = turns.next()?;
+            let command = command::parse(&declarations, &turn.text())
+                .map_err(|problem| parsed = Err(problem));
+            Some((command.ok()?, turn.required))
         };
         runner
             .run_experiment(self.experiment_kind.map(Into::into), &plain(&self.title), &mut next)

@@ -3,15 +3,12 @@
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::provider::Provider;
 use protocol::trace::{TraceEvent, TraceKind};
-use script::duration_text;
 
 use super::{Experiment, Lab};
+use crate::engine::job::controller::{Action, outlasting_ms, wait};
 use crate::engine::job::{Place, is_paused, places};
 use crate::playback::trip::Fate;
 use crate::wording::span;
-
-/// How much longer than the longest TTL a wait is.
-const MARGIN_MS: u64 = 10_000;
 
 fn entry(lab: &Lab<'_>, title: String, description: String, commands: Vec<String>) -> Experiment {
     let mut experiment = Experiment { title, description, ..lab.begin() };
@@ -32,7 +29,7 @@ fn long_wait_ms(lab: &Lab<'_>) -> u64 {
         _ => None,
     });
     let stated_ms = lab.script.code(lab.variant).map(|code| code.longest_ttl_ms());
-    ttls_ms.chain(stated_ms).max().unwrap_or(0) + MARGIN_MS
+    outlasting_ms(ttls_ms.chain(stated_ms).max().unwrap_or(0))
 }
 
 /// Each fault strikes a client's next line, because a response can lead it past any later one. The
@@ -43,19 +40,19 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let last = lab.log.slice(0..lab.log.len()).rfind(is_move).map(|event| event.node.name());
     clients.sort_by_key(|it| Some(it.interpreter.client.as_str()) != last);
     for Place { interpreter, next, is_working } in clients {
-        let client = interpreter.client;
+        let client = interpreter.client.as_str();
         if let Some((_, call)) = next.filter(|(_, call)| !["sleep", "clock"].contains(&&**call)) {
             all.push(entry(
                 lab,
                 format!("Lose the response to {client}'s {call} request"),
                 format!("{client} sends its next request, which arrives, but times out."),
-                vec![format!("drop reply to {client}"), format!("{client} next")],
+                Action::LoseResponse.commands(client),
             ));
             all.push(entry(
                 lab,
                 format!("Hold {client}'s {call} request until it times out"),
                 format!("{client} gives up on its next request, which can still arrive later."),
-                vec![format!("hold request from {client}"), format!("{client} next")],
+                Action::DelayRequest.commands(client),
             ));
             all.extend((call == "confirm").then(|| {
                 entry(
@@ -63,7 +60,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
                     format!("Decline {client}'s payment"),
                     "The confirmation leaves the payment processing, and it fails later."
                         .to_owned(),
-                    vec![format!("decline payment from {client}"), format!("{client} next")],
+                    Action::DeclinePayment.commands(client),
                 )
             }));
         }
@@ -72,7 +69,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
                 lab,
                 format!("Crash {client} in its job"),
                 format!("{client} forgets its place and its variables, and releases nothing."),
-                vec![format!("crash {client}")],
+                Action::Crash.commands(client),
             ));
         }
     }
@@ -101,17 +98,17 @@ fn deliveries(lab: &Lab<'_>) -> Vec<Experiment> {
 
 pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
     let rest = |Place { interpreter, .. }| {
-        let client = interpreter.client;
+        let client = interpreter.client.as_str();
         let description = format!("{client} runs until it is done, or has to wait for a lock.");
         entry(
             lab,
             format!("Run the rest of {client}'s job"),
             description,
-            vec![format!("{client} continue")],
+            Action::Finish.commands(client),
         )
     };
     let mut all = deliveries(lab);
-    all.extend(running(lab).into_iter().map(rest));
+    all.extend(running(lab).into_iter().filter(|_| lab.has_own_jobs()).map(rest));
     if all.is_empty() {
         return all;
     }
@@ -121,24 +118,23 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
                 || lock.lock_of(client.as_str()).is_some()
         })
     };
-    let mut wait = |title: &str, ms: u64| {
-        let command = format!("wait {}", duration_text(ms));
+    let mut skip = |title: &str, ms: u64| {
         all.push(entry(
             lab,
             title.to_owned(),
             format!("Time skips ahead by {}.", span(ms)),
-            vec![command],
+            vec![wait(ms)],
         ));
     };
     if lab.script.declarations.clients.iter().any(holds) {
-        wait("Wait until the locks expire", long_wait_ms(lab));
+        skip("Wait until the locks expire", long_wait_ms(lab));
     }
     let providers = || lab.placed(ObjectKind::Provider).filter_map(|it| it.record_of::<Provider>());
     if providers().any(|record| record.next_settlement_ms().is_some()) {
-        wait("Wait until the payment settles", protocol::provider::PROCESSING_MS);
+        skip("Wait until the payment settles", protocol::provider::PROCESSING_MS);
     }
     if providers().any(|record| record.next_expiry_ms().is_some()) {
-        wait("Wait until the keys expire", protocol::provider::KEY_TTL_MS);
+        skip("Wait until the keys expire", protocol::provider::KEY_TTL_MS);
     }
     all
 }
@@ -146,11 +142,8 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
 /// Runs a client up to the line with index `before`, and pauses it for longer than any lock lasts.
 pub fn pause_before(lab: &Lab<'_>, client: &Label, before: usize) -> Option<Experiment> {
     lab.script.interpreter(lab.variant, client.as_str())?;
-    let number = before + 1;
-    let commands = vec![
-        format!("{client} continue to {number}"),
-        format!("pause {client}"),
-        format!("wait {}", duration_text(long_wait_ms(lab))),
-    ];
-    Some(entry(lab, format!("Pause {client} before line {number}"), String::new(), commands))
+    let actions = [Action::RunTo(before), Action::Pause].into_iter();
+    let commands = actions.flat_map(|action| action.commands(client.as_str()));
+    let commands = commands.chain([wait(long_wait_ms(lab))]).collect();
+    Some(entry(lab, format!("Pause {client} before line {}", before + 1), String::new(), commands))
 }

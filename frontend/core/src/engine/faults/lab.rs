@@ -5,12 +5,13 @@ use std::sync::Arc;
 use lessons::lesson::{Lesson, Map, Picture, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, ExperimentKind, TraceKind};
-use script::job::Response;
-use script::{ClientCommand, Colocation, Command, Script};
+use script::{Colocation, Command, Script};
 
 use super::experiment::{SideEffect, is_declared};
+use super::routine::{Routine, Stage};
 use super::{Experiment, WAIT_MAX_MS};
-use crate::engine::program::{Line, Program, TTL_MS};
+use crate::engine::job::controller::TTL_MS;
+use crate::engine::job::{Place, is_model_of};
 use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
 
 /// A lab after its latest event.
@@ -26,15 +27,17 @@ pub struct Lab<'a> {
     /// What the diagram draws. A lesson's other objects belong to its other steps.
     staged: Snapshot,
     /// The client's function that the lesson has shown most recently.
-    listed: Option<Program>,
+    listed: Option<Routine>,
+    /// Whether that function is the one in the variant's model.
+    runs_listed: bool,
     /// The open step, if the lab is a lesson's.
     step: Option<StepFocus>,
 }
 
 impl<'a> Lab<'a> {
-    /// Whether the clients run the script's own jobs.
-    pub(super) fn has_jobs(&self) -> bool {
-        self.script.has_jobs(self.variant)
+    /// Whether the clients run jobs that do more than the course's update of a balance.
+    pub(super) fn has_own_jobs(&self) -> bool {
+        self.script.has_jobs(self.variant) && self.listed.is_none()
     }
 
     /// `step` is the ID of the open step.
@@ -51,9 +54,11 @@ impl<'a> Lab<'a> {
         let steps = lesson.focus_of(variant);
         log.stage(&mut staged, step, &steps);
         let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
-        let mut listings =
-            (1..=position + 1).rev().flat_map(|step| lesson.listings_at(variant, step));
-        let listed = listings.find_map(Program::of_listing);
+        let shown = (1..=position + 1).rev().flat_map(|step| lesson.listings_at(variant, step));
+        let is_own = |listing: &&_| is_model_of(listing, script, variant);
+        let mut listings = shown.chain(lesson.listings.iter().filter(is_own));
+        let found = listings.find_map(|it| Some((Routine::of_listing(it)?, is_own(&it))));
+        let (runs_listed, listed) = (matches!(found, Some((_, true))), found.map(|it| it.0));
         let step = steps.into_iter().nth(position).filter(|_| !variant.is_empty());
         Self {
             log,
@@ -64,6 +69,7 @@ impl<'a> Lab<'a> {
             shows_anatomy: lesson.shows_anatomy,
             staged,
             listed,
+            runs_listed,
             step,
         }
     }
@@ -207,49 +213,55 @@ impl<'a> Lab<'a> {
         self.clients().map(|client| &client.node).chain(objects)
     }
 
-    /// The program that the lesson shows, if it has this line.
-    pub(super) fn listed_with(&self, line: Line) -> Option<&Program> {
-        self.listed.as_ref().filter(|program| program.lines.contains(&line))
+    /// The requests of the code that the lesson shows, if they include this one.
+    pub(super) fn listed_with(&self, stage: Stage) -> Option<&Routine> {
+        self.listed.as_ref().filter(|routine| routine.stages.contains(&stage))
+    }
+
+    /// The client's place in the code that the lesson shows, if it runs that code as its job.
+    pub(super) fn job_of(&self, client: &NodeId) -> Option<Place<'a>> {
+        let interpreter = self.script.interpreter(self.variant, client.name())?;
+        self.runs_listed.then(|| Place::after(interpreter, self.log.slice(0..self.log.len())))
+    }
+
+    /// The next request of the job that `client` is in the middle of.
+    pub(super) fn job_stage(&self, client: &NodeId) -> Option<Stage> {
+        let (_, call) = self.job_of(client).filter(|it| it.is_working)?.next?;
+        Stage::sending(&call.as_str().into())
     }
 
     /// The commands of `client` in the script's steps that have yet to run. In a lesson, those of the
     /// earlier steps follow, latest step first, so that a client keeps its role.
-    pub(super) fn nearest_commands(&self, client: &NodeId) -> impl Iterator<Item = &ClientCommand> {
+    pub(super) fn nearest_commands(&self, client: &NodeId) -> impl Iterator<Item = &Command> {
         let has_run = |id: &str| self.log.steps().iter().any(|span| span.id == id);
         let (earlier, later): (Vec<_>, Vec<_>) =
             self.script.steps_of(self.variant).partition(|step| has_run(&step.id));
         let steps = later.into_iter().chain(earlier.into_iter().rev().filter(|_| self.is_lesson()));
         let lines = steps.flat_map(|step| &step.lines).filter(|it| it.only.includes(self.variant));
-        lines.filter_map(move |line| match &line.command {
-            Command::Client { client: actor, action, .. } if actor.as_str() == client.name() => {
-                Some(action)
-            }
-            _ => None,
+        lines.map(|line| &line.command).filter(move |command| {
+            matches!(command, Command::Client { client: own, .. } | Command::Job(own, _)
+                if own.as_str() == client.name())
         })
     }
 
-    /// The last line of `program` that `client` has sent to one of `objects`, and the response. A
-    /// missing response counts as a rejection.
+    /// The last request of `routine` that `client` has sent to one of `objects`, and whether a response
+    /// has said that it succeeded.
     pub(super) fn last_request(
         &self,
         client: &NodeId,
-        program: &Program,
+        routine: &Routine,
         objects: &[&NodeId],
-    ) -> Option<(Line, Response)> {
+    ) -> Option<(Stage, bool)> {
         // The setup and earlier scenarios ran other code.
         let events = self.log.slice(self.staged.emphasis.scenario_start..self.log.len());
         let mut accepted = Vec::new();
         for event in events.rev().filter(|event| event.node == *client) {
             if let TraceKind::RequestSent { to, operation, .. } = &event.kind
-                && let Some(line) = Line::sending(operation)
+                && let Some(stage) = Stage::sending(operation)
                 && objects.contains(&to)
-                && program.lines.contains(&line)
+                && routine.stages.contains(&stage)
             {
-                let is_accepted = accepted.contains(&&event.request);
-                return Some((
-                    line,
-                    if is_accepted { Response::Accepted } else { Response::Rejected },
-                ));
+                return Some((stage, accepted.contains(&&event.request)));
             }
             accepted.extend(Code::of(&event.kind).is_success().then_some(&event.request));
         }

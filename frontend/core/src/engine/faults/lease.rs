@@ -6,8 +6,9 @@ use protocol::trace::{ExperimentKind, TraceKind};
 use super::experiment::SideEffect;
 use super::ledger::{DEBIT, DEPOSIT, Ledger};
 use super::protected::{Protected, acquire};
+use super::routine::Stage;
 use super::{Experiment, Lab, WAIT_MAX_MS};
-use crate::engine::program::Line;
+use crate::engine::job::controller;
 use crate::playback::{Client, Lease, Object, State};
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -54,12 +55,12 @@ impl<'a> Situation<'a> {
         let next_token = if authority.is_on("keep_token") { lease.token + 1 } else { 1 };
         let protected = Protected::find(lab, node, next_token);
         // The code on screen cannot take the lock and skip its work.
-        if protected.is_none() && lab.listed_with(Line::Write).is_some() {
+        if protected.is_none() && lab.listed_with(Stage::Write).is_some() {
             return None;
         }
         let listed = protected.as_ref().and_then(Protected::ledger).filter(|it| it.is_listed());
         let is_idle =
-            |client: &NodeId| listed.is_none_or(|it| it.unfinished_line(client).is_none());
+            |client: &NodeId| listed.is_none_or(|it| it.unfinished_stage(client).is_none());
         let idle = lab.client_where(is_idle);
         let holder = current.or(believer.map(|client| client.node.clone())).or(idle.clone())?;
         let successor = lab.client_where(|client| *client != holder && is_idle(client));
@@ -72,21 +73,33 @@ impl<'a> Situation<'a> {
     }
 
     /// Ends the call that `client` is in, so that it can acquire the lease again. A lesson's code runs
-    /// its remaining lines. Any other client only releases a lease that it holds.
+    /// its remaining requests. Any other client only releases a lease that it holds.
     fn end_call(&self, experiment: &mut Experiment, client: &NodeId) {
-        let n_turns = experiment.schedule.turns.len();
+        let n_turns = experiment.turns.len();
         let mut releases = self.is_held && *client == self.holder;
         if let Some(ledger) = self.ledger().filter(|ledger| ledger.is_listed()) {
-            if let Some(line) = ledger.unfinished_line(client) {
-                ledger.finish(experiment, client, line);
+            if let Some(stage) = ledger.unfinished_stage(client) {
+                ledger.finish(experiment, client, stage);
             }
             releases |= tokens_of(self.lab, client, self.node).next().is_some()
-                && ledger.next_line(client).is_some();
+                && ledger.next_stage(client).is_some();
         }
-        if releases {
-            experiment.send(client, format!("release {}", self.node.name()));
+        let name = self.node.name();
+        match self.lab.job_of(client) {
+            Some(job) if job.is_working => {
+                experiment.wake(client);
+                experiment.push(controller::step(client.name()));
+            }
+            // A job forgets its token when it starts over, even if its release has failed.
+            Some(_)
+                if releases && let Some(token) = tokens_of(self.lab, client, self.node).next() =>
+            {
+                experiment.send(client, format!("release {name} token={token}"));
+            }
+            _ if releases => experiment.send(client, format!("release {name}")),
+            _ => {}
         }
-        if experiment.schedule.turns.len() > n_turns {
+        if experiment.turns.len() > n_turns {
             experiment.side_effects.push(SideEffect::EndsCall(client.clone()));
         }
     }
@@ -109,7 +122,7 @@ impl<'a> Situation<'a> {
         self.end_call(&mut experiment, successor);
         if !keeps_grant {
             self.end_call(&mut experiment, &self.holder);
-            experiment.schedule.expiring = Some(match &self.protected {
+            experiment.expiring = Some(match &self.protected {
                 Some(protected) => protected.begin(&mut experiment, &self.holder, DEBIT),
                 None => acquire(&mut experiment, &self.holder, self.node),
             });
@@ -147,7 +160,7 @@ impl<'a> Situation<'a> {
     fn stale_token(&self) -> Option<Experiment> {
         // Code that renews first never writes with its old token.
         let protected =
-            self.protected.as_ref().filter(|_| self.lab.listed_with(Line::Renew).is_none())?;
+            self.protected.as_ref().filter(|_| self.lab.listed_with(Stage::Renew).is_none())?;
         let stale = self.lab.clients().find(|client| {
             token_of(client, self.node).is_some_and(|token| token < self.lease.token)
                 && protected.has_begun(&client.node)
@@ -167,18 +180,18 @@ impl<'a> Situation<'a> {
         let mut experiment = self.lab.begin();
         let writer = if self.is_held { &self.holder } else { self.idle.as_ref()? };
         let keeps_grant = self.is_held && ledger.admits(self.lease.token);
-        let (amount, from) = match (ledger.is_listed(), ledger.unfinished_line(writer)) {
-            (true, Some(line)) if keeps_grant => (DEBIT, line),
-            (false, _) if keeps_grant => (DEPOSIT, Line::Claim),
+        let (amount, from) = match (ledger.is_listed(), ledger.unfinished_stage(writer)) {
+            (true, Some(stage)) if keeps_grant => (DEBIT, stage),
+            (false, _) if keeps_grant => (DEPOSIT, Stage::Claim),
             _ => {
                 self.end_call(&mut experiment, writer);
-                (DEPOSIT, Line::Acquire)
+                (DEPOSIT, Stage::Acquire)
             }
         };
-        let call =
-            ledger.call(ledger.retrying_program(), writer, amount, from, &experiment.next_key());
-        let call = ledger.begin(&mut experiment, writer, call);
-        let retry = experiment.lose_response(writer, call);
+        let (routine, id) = (ledger.retrying_routine(), experiment.next_key());
+        let update = ledger.update(&routine, writer, amount, from, &id);
+        let update = ledger.begin(&mut experiment, writer, update);
+        let retry = experiment.lose_response(update);
         let description = format!("{} writes, gets no response, and {retry}.", writer.name());
         Some(experiment.promising(ExperimentKind::LostResponse, "Lose a response", description))
     }

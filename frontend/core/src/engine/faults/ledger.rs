@@ -1,24 +1,23 @@
-//! The program with which a lock's holder updates a resource, and each client's place in it.
+//! The requests with which a lock's holder updates a resource, and each client's place among them.
 
+use lessons::lesson::Argument;
 use protocol::fence::{FencedResource, Guard, Store};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceKind, Verb};
-use script::{ClientCommand, Term, Value};
+use script::{ClientCommand, Command, JobCommand, Term, Value};
 
-use super::experiment::SideEffect;
-use super::schedule::{CallId, Turn};
+use super::experiment::{SideEffect, Turn};
+use super::routine::{Routine, Stage};
+use super::update::{Retry, Update, UpdateId};
 use super::{Experiment, Lab};
-use crate::engine::program::{
-    CLAIM, Call, FENCED_WRITE, Line, Options, Program, READ, RELEASE, Target, WRITE,
-};
 use crate::playback::{Object, Resource, State};
 
 /// The first value of a key that has none.
 const OPENING_VALUE: i64 = 100;
 pub(super) const DEPOSIT: i64 = 20;
 pub(super) const DEBIT: i64 = -5;
-/// Its idempotency key gets a retry the grant whose response was lost.
-pub(super) const KEYED_ACQUIRE: &str = "acquire lock ttl=30s request=random";
+/// The parameter of a lesson's function that says what to add.
+const AMOUNT: &str = "amount";
 
 /// The key that a resource's card shows, under one lease.
 pub(super) struct Ledger<'a> {
@@ -84,53 +83,49 @@ impl<'a> Ledger<'a> {
 
     /// Whether the clients run the code that a lesson shows.
     pub(super) fn is_listed(&self) -> bool {
-        self.lab.listed_with(Line::Write).is_some()
+        self.lab.listed_with(Stage::Write).is_some()
     }
 
     /// The lesson's code, or else what a correct client does under the resource's rules.
-    pub(super) fn program(&self) -> Program {
-        self.lab.listed_with(Line::Write).cloned().unwrap_or_else(|| self.correct_program(""))
-    }
-
-    /// `key` ends its write.
-    fn correct_program(&self, key: &str) -> Program {
-        let claim = if self.guard() == Guard::Claimed { CLAIM } else { "" };
-        let (read, write) =
-            if self.has_tokens() { ("read ledger balance", FENCED_WRITE) } else { (READ, WRITE) };
+    pub(super) fn routine(&self) -> Routine {
+        use Stage::{Acquire, Claim, Read, Release, Write};
+        if let Some(listed) = self.lab.listed_with(Write) {
+            return listed.clone();
+        }
+        // An election takes several requests, and happens before the update.
+        let locks = self.lease.object_kind() != Some(ObjectKind::Apiserver);
+        let claims = self.guard() == Guard::Claimed;
+        let stages =
+            [(Acquire, locks), (Claim, claims), (Read, true), (Write, true), (Release, locks)];
         // A bucket checks no token, so its clients rely on conditional writes.
         let is_bucket = self.object.is_some_and(|(_, state)| state.store == Store::Bucket);
-        let write = format!("{write}{}{key}", if is_bucket { " if=read" } else { "" });
-        match self.lease.object_kind() {
-            // An election takes several requests, and happens outside the program.
-            Some(ObjectKind::Apiserver) => Program::new(&[claim, read, &write]),
-            _ => Program::new(&[KEYED_ACQUIRE, claim, read, &write, RELEASE]),
-        }
+        let arguments = [(Argument::Token, self.has_tokens()), (Argument::Version, is_bucket)];
+        Routine { stages: chosen(stages), arguments: chosen(arguments) }
     }
 
     fn has_tokens(&self) -> bool {
         self.lease.object_kind() != Some(ObjectKind::Server)
     }
 
-    /// Like [`Self::program`], for a client that expects to lose responses.
-    pub(super) fn retrying_program(&self) -> Program {
-        match self.is_listed() {
-            true => self.program(),
-            false => self.correct_program(" id=me or resend"),
-        }
+    /// Like [`Self::routine`], for a client that expects to lose responses.
+    pub(super) fn retrying_routine(&self) -> Routine {
+        let mut routine = self.routine();
+        routine.arguments.extend((!self.is_listed()).then_some(Argument::Key));
+        routine
     }
 
-    /// A call that adds the client's scripted amount to a balance, or else `amount`. To any other key it
-    /// adds 1. It starts at the line `from`.
-    pub(super) fn call(
+    /// An update that adds the client's scripted amount to a balance, or else `amount`. To any other key
+    /// it adds 1. It starts at the request `from`.
+    pub(super) fn update(
         &self,
-        program: Program,
+        routine: &Routine,
         client: &NodeId,
         amount: i64,
-        from: Line,
+        from: Stage,
         id: &str,
-    ) -> Call {
+    ) -> Update {
         // A retry can apply it a second time.
-        self.call_adding(program, client, self.change(client, amount, 2), from, id)
+        self.adding(routine, client, self.change(client, amount, 2), from, id)
     }
 
     /// What `client` adds to the key. The clients' code checks no balance, so a debit becomes a deposit
@@ -145,82 +140,148 @@ impl<'a> Ledger<'a> {
         if amount < 0 && balance + n_times * amount < 0 { DEPOSIT } else { amount }
     }
 
-    fn call_adding(
+    fn adding(
         &self,
-        program: Program,
+        routine: &Routine,
         client: &NodeId,
         change: i64,
-        from: Line,
+        from: Stage,
         id: &str,
-    ) -> Call {
-        let operand = Value::parse(&format!("{}.{}", client.name(), self.key));
+    ) -> Update {
+        let operand = format!("{}.{}", client.name(), self.key);
+        let sum = |read: Option<i64>| read.map(|value| (value + change).to_string());
         // An expression cannot name a client or a key that contains a hyphen.
-        let read_value = match operand.as_ref().map(|value| &value.terms[..]) {
+        let literal = match Value::parse(&operand).as_ref().map(|value| &value.terms[..]) {
             Ok([(_, Term::Read(_, parsed))]) if parsed.as_str() == self.key => None,
-            _ if from == Line::Write => self.pending_read(client),
-            _ => self.stored().or(Some(OPENING_VALUE)),
+            _ if from == Stage::Write => sum(self.pending_read(client)),
+            _ => sum(self.stored().or(Some(OPENING_VALUE))),
         };
-        Call::new(program, self.target(read_value), client.name(), change, id).starting_at(from)
+        let value = literal.unwrap_or_else(|| format!("{operand}{change:+}"));
+        self.storing(routine, client, (change, &value), from, id)
     }
 
-    fn target(&self, read_value: Option<i64>) -> Target {
-        let options = Options {
-            names_lease: self.lab.script.declarations.only_lease().is_none(),
-            read_value,
-            ..Options::default()
+    /// A client runs the lesson's function if that is its job. Otherwise it gets plain commands, whose
+    /// write stores `value`.
+    fn storing(
+        &self,
+        routine: &Routine,
+        client: &NodeId,
+        (change, value): (i64, &str),
+        from: Stage,
+        id: &str,
+    ) -> Update {
+        let request =
+            |stage: &Stage| (*stage, self.request(*stage, routine, client, (change, value), id));
+        let retry = match routine.sends(Argument::Key) {
+            false => Retry::Rerun,
+            true if self.is_listed() => Retry::RerunWithKey,
+            true => Retry::Resend,
         };
-        let target = Target::new(self.node.clone(), self.key);
-        target.with_lock(self.lease.clone(), self.lab.ttl_ms()).with_options(options)
-    }
-
-    /// Runs `call` up to its write. An empty ledger gets its first value on the way.
-    pub(super) fn begin(&self, experiment: &mut Experiment, client: &NodeId, call: Call) -> CallId {
-        let call = experiment.add_call(call);
-        if self.stored().is_none() && !std::mem::replace(&mut experiment.has_opened_ledger, true) {
-            self.open(experiment, client, call);
+        let update = Update::new(client, routine.stages.iter().map(request).collect(), retry);
+        match self.lab.job_of(client) {
+            Some(job) if from == Stage::Acquire => {
+                let (name, function) = (client.name(), job.interpreter.name());
+                update.by_job(Some(format!("{name} begin {function} {AMOUNT}={change}")))
+            }
+            Some(job) if job.is_working => update.by_job(None),
+            _ => update,
         }
-        experiment.give_turn(client, Turn::RunTo(call, Line::Write));
-        call
+        .starting_at(from)
     }
 
-    fn open(&self, experiment: &mut Experiment, client: &NodeId, call: CallId) {
+    fn request(
+        &self,
+        stage: Stage,
+        routine: &Routine,
+        client: &NodeId,
+        (change, value): (i64, &str),
+        id: &str,
+    ) -> Turn {
+        let (name, key, lease, ttl_ms) =
+            (self.node.name(), self.key, self.lease.name(), self.lab.ttl_ms());
+        let when = |is_on: bool, text: &str| if is_on { format!(" {text}") } else { String::new() };
+        // A token comes with the name of its lease if the script has several.
+        let grant =
+            when(self.lab.script.declarations.only_lease().is_none(), &format!("lease={lease}"));
+        let token = |is_sent: bool| if is_sent { grant.as_str() } else { " token=none" };
+        let [sends_token, sends_key, is_conditional] =
+            [Argument::Token, Argument::Key, Argument::Version].map(|it| routine.sends(it));
+        let request = match stage {
+            Stage::Acquire => {
+                return acquisition(client, self.lease, ttl_ms, (!self.is_listed()).then_some(id));
+            }
+            Stage::Claim => format!("claim {name}{grant}"),
+            Stage::Read => format!("read {name} {key}{}", token(sends_token && !self.is_listed())),
+            Stage::Renew => format!("renew {lease} ttl={ttl_ms}ms"),
+            // An attempt that starts over computes another value, so its key must name the operation.
+            Stage::Write | Stage::Add if sends_key && self.is_listed() && !is_conditional => {
+                format!("apply {name} {key}+={change} id={id}")
+            }
+            Stage::Write | Stage::Add => {
+                let options =
+                    when(sends_key, &format!("id={id}")) + &when(is_conditional, "if=read");
+                format!("write {name} {key}={value}{}{options}", token(sends_token))
+            }
+            Stage::Release if self.has_tokens() => format!("release {lease}"),
+            Stage::Release => format!("unlock {lease}"),
+        };
+        Turn::new(format!("{} {request}", client.name()), stage.success())
+    }
+
+    /// Runs `update` up to its write. An empty ledger gets its first value on the way.
+    pub(super) fn begin(
+        &self,
+        experiment: &mut Experiment,
+        client: &NodeId,
+        update: Update,
+    ) -> UpdateId {
+        let update = experiment.add_update(update);
+        if self.stored().is_none() && !std::mem::replace(&mut experiment.has_opened_ledger, true) {
+            self.open(experiment, client, update);
+        }
+        experiment.run_to(update, Stage::Write);
+        update
+    }
+
+    fn open(&self, experiment: &mut Experiment, client: &NodeId, update: UpdateId) {
         experiment.side_effects.push(SideEffect::OpensLedger(client.clone()));
         if self.object.is_none() {
             experiment.actors.push(self.node.clone());
             let name = self.node.name();
             experiment.push(format!("rules {name} repaired guard=at_least fence_reads=off"));
         }
-        let program = Program::new(&[&self.program().text().replace(" if=read", "")]);
-        let (target, id) = (self.target(Some(0)), experiment.next_key());
-        let opening = Call::new(program, target, client.name(), OPENING_VALUE, &id);
+        let (mut routine, id) = (self.routine(), experiment.next_key());
+        routine.arguments.retain(|it| *it != Argument::Version);
+        let first = (OPENING_VALUE, &*OPENING_VALUE.to_string());
         if self.is_listed() {
             // The code on screen writes once per call, so the first value needs a call of its own.
-            let opening = experiment.add_call(opening);
-            experiment.give_turn(client, Turn::RunTo(opening, Line::Release));
-            experiment.push(format!("{} release {}", client.name(), self.lease.name()));
-        } else if let Some(write) = opening.starting_at(Line::Write).request() {
-            experiment.give_turn(client, Turn::RunTo(call, Line::Read));
-            experiment.give_turn(client, Turn::Command(write, Some("applied")));
+            let opening = self.storing(&routine, client, first, Stage::Acquire, &id);
+            let opening = experiment.add_update(opening);
+            experiment.run_to_end(opening);
+        } else {
+            experiment.run_to(update, Stage::Read);
+            experiment.turns.push(self.request(Stage::Write, &routine, client, first, &id));
         }
     }
 
-    /// The next line of the call that `client` is in, according to the log.
-    pub(super) fn next_line(&self, client: &NodeId) -> Option<Line> {
-        let program = self.program();
-        let (line, response) =
-            self.lab.last_request(client, &program, &[&self.node, self.lease])?;
-        let mut call = self.call(program, client, DEBIT, line, "unsent");
-        call.receive(response);
-        call.line().filter(|_| call.position() > 0)
+    /// The next request of the call that `client` is in, according to the log.
+    pub(super) fn next_stage(&self, client: &NodeId) -> Option<Stage> {
+        self.lab.job_stage(client).or_else(|| {
+            let routine = self.routine();
+            let (stage, is_accepted) =
+                self.lab.last_request(client, &routine, &[&self.node, self.lease])?;
+            routine.after(stage, is_accepted)
+        })
     }
 
-    /// Like [`Self::next_line`], provided that `client` has yet to write, and has what it needs for that.
-    pub(super) fn unfinished_line(&self, client: &NodeId) -> Option<Line> {
+    /// Like [`Self::next_stage`], provided that `client` has yet to write, and has what it needs for that.
+    pub(super) fn unfinished_stage(&self, client: &NodeId) -> Option<Stage> {
         let lacks_token = !self.has_tokens() && self.guard() != Guard::None;
-        self.next_line(client).filter(|line| match line {
+        self.next_stage(client).filter(|stage| match stage {
             _ if lacks_token => false,
-            Line::Release => false,
-            Line::Write => self.pending_read(client).is_some(),
+            Stage::Release => false,
+            _ if self.lab.job_stage(client).is_some() => true,
+            Stage::Write => self.pending_read(client).is_some(),
             _ => self.stored().is_some(),
         })
     }
@@ -228,9 +289,10 @@ impl<'a> Ledger<'a> {
     /// The amount of the client's nearest scripted update.
     fn scripted_amount(&self, client: &NodeId) -> Option<i64> {
         self.lab.nearest_commands(client).find_map(|command| match command {
-            ClientCommand::Write { resource, key, value, .. }
-                if resource.as_str() == self.node.name() && key.as_str() == self.key =>
-            {
+            Command::Job(_, JobCommand::Begin(call)) => call.integer(AMOUNT),
+            Command::Client {
+                action: ClientCommand::Write { resource, key, value, .. }, ..
+            } if resource.as_str() == self.node.name() && key.as_str() == self.key => {
                 match value.terms[..] {
                     [(false, Term::Read(..)), (true, Term::Number(amount))] => Some(-amount),
                     [(false, Term::Read(..)), (false, Term::Number(amount))] => Some(amount),
@@ -241,12 +303,12 @@ impl<'a> Ledger<'a> {
         })
     }
 
-    /// Continues the call that `client` began before the experiment, from `line` through its write.
-    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, line: Line) {
+    /// Continues the call that `client` began before the experiment, from `stage` through its write.
+    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, stage: Stage) {
         let change = self.change(client, DEBIT, 1);
-        let call = self.call_adding(self.program(), client, change, line, &experiment.next_key());
-        let call = experiment.add_call(call);
-        experiment.give_turn(client, Turn::Attempt(call));
+        let update = self.adding(&self.routine(), client, change, stage, &experiment.next_key());
+        let update = experiment.add_update(update);
+        experiment.attempt(update);
     }
 
     /// The value that `client` has read, if it has sent no write since.
@@ -265,4 +327,22 @@ impl<'a> Ledger<'a> {
         });
         read.value.filter(|_| !is_spent)
     }
+}
+
+/// The request for a lease or a lock. With the idempotency key `id`, a retry gets the grant whose response
+/// was lost.
+pub(super) fn acquisition(client: &NodeId, lock: &NodeId, ttl_ms: u64, id: Option<&str>) -> Turn {
+    let (client, name) = (client.name(), lock.name());
+    let (command, response) = match id {
+        _ if lock.object_kind() == Some(ObjectKind::Server) => {
+            (format!("{client} lock {name}"), "locked")
+        }
+        Some(id) => (format!("{client} acquire {name} request={id}"), "granted"),
+        None => (format!("{client} acquire {name}"), "granted"),
+    };
+    Turn { command, required: Some(response), ttl_ms: Some(ttl_ms) }
+}
+
+fn chosen<T>(all: impl IntoIterator<Item = (T, bool)>) -> Vec<T> {
+    all.into_iter().filter_map(|(item, is_chosen)| is_chosen.then_some(item)).collect()
 }

@@ -1,14 +1,15 @@
 //! The work that a holder does under a lease: an update of a resource, or else a transfer.
 
+use lessons::lesson::Argument;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::ExperimentKind;
 
 use super::lab::is_healthy;
-use super::ledger::{DEPOSIT, KEYED_ACQUIRE, Ledger};
-use super::schedule::{CallId, Turn};
+use super::ledger::{DEPOSIT, Ledger, acquisition};
+use super::routine::Stage;
 use super::transfer::Transfer;
+use super::update::{Retry, Update, UpdateId};
 use super::{Experiment, Lab};
-use crate::engine::program::{Call, Line, Program, Target};
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {
@@ -43,12 +44,12 @@ impl<'a> Protected<'a> {
         experiment: &mut Experiment,
         client: &NodeId,
         amount: i64,
-    ) -> CallId {
+    ) -> UpdateId {
         match self {
             Self::Ledger(ledger) => {
                 let id = experiment.next_key();
-                let call = ledger.call(ledger.program(), client, amount, Line::Acquire, &id);
-                ledger.begin(experiment, client, call)
+                let update = ledger.update(&ledger.routine(), client, amount, Stage::Acquire, &id);
+                ledger.begin(experiment, client, update)
             }
             Self::Accounts(_, lease) => acquire(experiment, client, lease),
         }
@@ -64,9 +65,9 @@ impl<'a> Protected<'a> {
 
     /// Has `holder` take the lease and do all of its work. It keeps the lease.
     pub(super) fn update(&self, experiment: &mut Experiment, holder: &NodeId) -> Option<()> {
-        let call = self.begin(experiment, holder, DEPOSIT);
+        let update = self.begin(experiment, holder, DEPOSIT);
         match self {
-            Self::Ledger(_) => experiment.give_turn(holder, Turn::RunTo(call, Line::Release)),
+            Self::Ledger(_) => experiment.run_to(update, Stage::Release),
             Self::Accounts(transfer, lease) => transfer.run_under(experiment, holder, lease)?,
         }
         Some(())
@@ -96,11 +97,11 @@ impl<'a> Protected<'a> {
         experiment.resume(client);
         Some(match self {
             Self::Ledger(ledger) => {
-                match experiment.schedule.expiring {
-                    Some(call) => experiment.give_turn(client, Turn::Attempt(call)),
-                    None => ledger.finish(&mut experiment, client, Line::Write),
+                match experiment.expiring {
+                    Some(update) => experiment.attempt(update),
+                    None => ledger.finish(&mut experiment, client, Stage::Write),
                 }
-                let (title, how) = match ledger.program().sends_token() {
+                let (title, how) = match ledger.routine().sends(Argument::Token) {
                     true => ("Write with a stale token", "with its old token"),
                     false => ("Write after the lease expires", "from its old read"),
                 };
@@ -123,14 +124,13 @@ impl<'a> Protected<'a> {
     }
 }
 
-/// Has `client` take `lease` for work that is no program's. An elected leader already has its Lease.
-pub(super) fn acquire(experiment: &mut Experiment, client: &NodeId, lease: &NodeId) -> CallId {
+/// Has `client` take `lease` for work on something other than a ledger. An elected leader already has its
+/// Lease.
+pub(super) fn acquire(experiment: &mut Experiment, client: &NodeId, lease: &NodeId) -> UpdateId {
+    let turn = acquisition(client, lease, experiment.ttl_ms, Some(&experiment.next_key()));
     let is_authority = lease.object_kind() == Some(ObjectKind::Lease);
-    let target = Target::new(lease.clone(), "").with_lock(lease.clone(), experiment.ttl_ms);
-    let program = Program::new(&[KEYED_ACQUIRE]);
-    let call = Call::new(program, target, client.name(), 0, &experiment.next_key());
-    let call =
-        experiment.add_call(if is_authority { call } else { call.starting_at(Line::Release) });
-    experiment.give_turn(client, Turn::RunTo(call, Line::Release));
-    call
+    let requests = Vec::from_iter(is_authority.then_some((Stage::Acquire, turn)));
+    let update = experiment.add_update(Update::new(client, requests, Retry::Rerun));
+    experiment.run_to(update, Stage::Release);
+    update
 }

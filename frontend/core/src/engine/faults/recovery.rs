@@ -6,9 +6,9 @@ use protocol::trace::ExperimentKind;
 use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
 use super::ledger::Ledger;
+use super::routine::Stage;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
-use crate::engine::program::Line;
 use crate::playback::{Client, Object, State};
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.
@@ -37,16 +37,16 @@ pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
     let (mut experiment, name) = (lab.begin(), client.node.name());
     experiment.resume(&client.node);
     let mut work = "";
-    if let Some((ledger, line)) = interrupted_call(lab, client).filter(|_| !lab.has_jobs()) {
-        ledger.finish(&mut experiment, &client.node, line);
+    if let Some((ledger, stage)) = interrupted_call(lab, client).filter(|_| !lab.has_own_jobs()) {
+        ledger.finish(&mut experiment, &client.node, stage);
         work = " its update";
     }
     let description = format!("{name} continues{work}, unaware that time has passed.");
     experiment.promising(ExperimentKind::Resume, format!("Resume {name}"), description).on_card()
 }
 
-/// The ledger that `client` was about to update under a lock, and its next line.
-fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Line)> {
+/// The ledger that `client` was about to update under a lock, and its next request.
+fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Stage)> {
     let mut leases: Vec<_> = client.beliefs.iter().map(|belief| &belief.lease).collect();
     // A client can still believe in a lease from an earlier scenario.
     leases.sort_by_key(|lease| lab.placed(ObjectKind::Lease).all(|it| it.node != **lease));
@@ -54,8 +54,8 @@ fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<
         leases.into_iter().chain(lab.placed(ObjectKind::Server).map(|server| &server.node));
     locks.find_map(|lock| {
         let ledger = Ledger::existing(lab, lab.placed(ObjectKind::Resource).next()?, lock)?;
-        let line = ledger.unfinished_line(&client.node)?;
-        Some((ledger, line))
+        let stage = ledger.unfinished_stage(&client.node)?;
+        Some((ledger, stage))
     })
 }
 

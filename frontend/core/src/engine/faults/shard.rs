@@ -1,11 +1,13 @@
 //! A shard's faults: a lost response, and a crash in the middle of a write.
 
+use lessons::lesson::Argument;
 use protocol::ids::ObjectKind;
 use protocol::trace::ExperimentKind;
 
-use super::schedule::Turn;
+use super::experiment::Turn;
+use super::routine::Stage;
+use super::update::{Retry, Update};
 use super::{Experiment, Lab};
-use crate::engine::program::{ADD, Call, Line, Options, Program, Target};
 use crate::playback::State;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -26,23 +28,25 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     if map_epoch > Some(shard.map_epoch) {
         ready.send(&client, format!("open {name} epoch=1"));
     }
-    let target = Target::new(object.node.clone(), key)
-        .with_options(Options { map_epoch, ..Options::default() });
-    let id = ready.next_key();
-    let call = |unlisted: &str| {
-        let program =
-            lab.listed_with(Line::Add).cloned().unwrap_or_else(|| Program::new(&[unlisted]));
-        Call::new(program, target.clone(), sender, 1, &id)
+    let (id, listed) = (ready.next_key(), lab.listed_with(Stage::Add));
+    // A client that the lesson doesn't show sends a key if it expects to lose a response.
+    let update = |expects_loss: bool| {
+        let mut command = format!("{sender} apply {name} {key}+=1");
+        command.extend(map_epoch.map(|epoch| format!(" epoch={epoch}")));
+        let sends_key = listed.map_or(expects_loss, |it| it.sends(Argument::Key));
+        command.extend(sends_key.then(|| format!(" id={id}")));
+        let retry = if sends_key { Retry::Resend } else { Retry::Rerun };
+        Update::new(&client, vec![(Stage::Add, Turn::new(command, None))], retry)
     };
 
     let mut crash = ready.clone();
     crash.push(format!("crash {name} at before_persist on apply"));
-    let interrupted = crash.add_call(call(ADD));
-    crash.give_turn(&client, Turn::Attempt(interrupted));
+    let interrupted = crash.add_update(update(false));
+    crash.attempt(interrupted);
     // A lesson's function is retried whenever it fails.
     let mut retry = String::new();
-    if lab.listed_with(Line::Add).is_some() {
-        retry = format!(" {sender} {}.", crash.retry(&client, interrupted));
+    if listed.is_some() {
+        retry = format!(" {sender} {}.", crash.retry(interrupted));
     }
     let crash = crash.promising(
         ExperimentKind::Crash,
@@ -60,8 +64,8 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
             crash,
         ];
     }
-    let retried = ready.add_call(call(&format!("{ADD} id=me")));
-    let retry = ready.lose_response(&client, retried);
+    let retried = ready.add_update(update(true));
+    let retry = ready.lose_response(retried);
     let description = format!("{sender} adds 1, gets no response, and {retry}.");
     let title = format!("Lose a response from {subject}");
     vec![ready.promising(ExperimentKind::LostResponse, title, description), crash]

@@ -1,30 +1,22 @@
 //! The lab as a game sees it. Objects have the names that the lessons' scripts give them.
 
-use protocol::ids::{Label, NodeId};
-use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
+use script::Script;
 use script::driver::Driver;
 use script::job::Response;
 use script::runner::Runner;
 
 use crate::engine::command;
-use crate::engine::program::{Call, Line, Program, TTL_MS, Target};
-use crate::playback::Playback;
 
 const POLL_MS: u64 = 50;
 const SETTLE_MAX_MS: u64 = 15_000;
 
-/// A call of `program` on the ledger's balance, or on the wallet's if that does the arithmetic.
-pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
-    let node = |id: &str| NodeId::try_from(id.to_owned()).expect("a valid ID");
-    let store = program.position(Line::Add).map_or("resource/ledger", |_| "shard/wallet");
-    let target = Target::new(node(store), "balance");
-    Call::new(program, target.with_lock(node("lease/job-lock"), TTL_MS), client, amount, "refund-7")
-}
-
 /// Where a game's commands run. A test withholds the faults here, without the game's knowledge.
 #[allow(async_fn_in_trait, reason = "every future runs on one thread")]
 pub trait Lab {
+    /// The lab's script, and the variant that it runs.
+    fn script(&self) -> (&Script, &str);
+
     /// Runs one command. Returns its response, if it is a request.
     async fn perform(&mut self, command: &str) -> Result<Response, String>;
 
@@ -39,13 +31,6 @@ pub trait Lab {
         Ok(log.split_off(log.iter().rposition(|event| event.kind.step().is_some()).unwrap_or(0)))
     }
 
-    /// The client whose update was lost in the goal's step, if one was.
-    async fn erased_writer(&self) -> Result<Option<Label>, String> {
-        let log = Playback::from_events(Preset::Repaired, self.log().await?);
-        let step = log.steps().last().map_or(0, |span| span.start)..log.len();
-        Ok(log.verdict_on(step).lost_updates().find_map(|update| update.writer.clone()))
-    }
-
     /// Runs each line of `commands`, and returns the last response.
     async fn run(&mut self, commands: &str) -> Result<Response, String> {
         let mut response = Response::Missing;
@@ -54,23 +39,6 @@ pub trait Lab {
         }
         Ok(response)
     }
-
-    async fn run_line(&mut self, call: &mut Call) -> Result<Response, String> {
-        self.run(&call.wake().unwrap_or_default()).await?;
-        let response = self.run(&call.request().unwrap_or_default()).await?;
-        let is_checked = call.line() == Some(Line::Read) && call.program().has_condition();
-        let value = if is_checked { last_read(&self.own_events().await?) } else { None };
-        call.receive_value(response, value.unwrap_or(0));
-        // A read whose value fails the program's check counts as rejected.
-        Ok(if value.is_some() && call.has_failed() { Response::Rejected } else { response })
-    }
-}
-
-fn last_read(events: &[TraceEvent]) -> Option<i64> {
-    events.iter().rev().find_map(|event| match event.kind {
-        TraceKind::ValueRead { value, .. } => value,
-        _ => None,
-    })
 }
 
 /// A runner that has begun the goal's step, and its driver.
@@ -80,6 +48,10 @@ pub struct LessonLab<'a, D> {
 }
 
 impl<D: Driver + 'static> Lab for LessonLab<'_, D> {
+    fn script(&self) -> (&Script, &str) {
+        (self.runner.script(), self.runner.variant())
+    }
+
     async fn perform(&mut self, text: &str) -> Result<Response, String> {
         let (_, report) = command::perform(self.runner, text).await?;
         if report.checks.iter().any(|check| !check.met) {

@@ -9,7 +9,7 @@ use protocol::trace::TraceEvent;
 use script::client::Outcome;
 use script::job::Response;
 use script::sim_driver::block_on;
-use script::{ClientCommand, Command, Line, ObjectCommand, parse_command};
+use script::{ClientCommand, Command, Line, ObjectCommand, Script, parse_command};
 
 use super::exemptions::{self, assert_exempt};
 use super::plays::{ATTACKS, GOALS, Play, PlayedGoal};
@@ -78,6 +78,10 @@ impl Faults {
 struct Shielded<'a>(LessonLab<'a, Recorder>, &'a mut Faults);
 
 impl Lab for Shielded<'_> {
+    fn script(&self) -> (&Script, &str) {
+        self.0.script()
+    }
+
     async fn perform(&mut self, text: &str) -> Result<Response, String> {
         match self.1.withholds(&parse_command(&self.0.runner.script().declarations, text).unwrap())
         {
@@ -110,10 +114,10 @@ fn no_goal_is_won_without_its_faults() {
         for play in goal.plays.iter().filter(|play| play.board.standing == Standing::Won) {
             let mut faults = Faults::default();
             assert!(wins(goal, play, &mut faults));
-            if goal.goal.job.is_empty() {
+            if !goal.has_provider() {
                 found.extend(needless(&goal.goal.id, faults, |faults| wins(goal, play, faults)));
             } else {
-                // A job's game allows two faults in one run, and either may be enough.
+                // A game with a provider allows two faults in one run, and either may be enough.
                 assert!(!wins(goal, play, &mut Faults::without(faults.seen)), "{play:?}");
             }
         }
@@ -144,7 +148,10 @@ fn action(
         line.only.includes(&story.variant) && !matches!(line.command, Command::Expect(_))
     });
     for (index, Line { command, only, .. }) in lines.iter().enumerate() {
-        let client = if let Command::Client { client, .. } = command { Some(client) } else { None };
+        let client = match command {
+            Command::Client { client, .. } | Command::Job(client, _) => Some(client),
+            _ => None,
+        };
         if !only.includes(&story.variant)
             || faults.withholds(command)
             || client.is_some_and(|client| stopped.contains(&client))

@@ -78,7 +78,7 @@ fn sweep_a_fault_stays_inside_its_lessons_system() {
                 );
                 let mut later = entries(&run, step);
                 // Every job has ended.
-                if later.is_empty() && !story.script.models.is_empty() {
+                if later.is_empty() && story.script.has_jobs(&story.variant) {
                     break;
                 }
                 entry = later.remove(next() as usize % later.len());

@@ -1,6 +1,6 @@
 //! Runs each client's JavaScript against the responses that the client got, and compares the
-//! requests. `tests/listings/replay.mjs` does that in Node.js. A model's listing is the code that runs,
-//! so it needs no such test.
+//! requests. `tests/listings/replay.mjs` does that in Node.js. The listing of a variant's own model is the
+//! code that runs, so it needs no such test.
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
@@ -12,12 +12,16 @@ use serde_json::{Value, json};
 
 use super::exemptions::{self, assert_exempt};
 use super::plays::{ATTACKS, GOALS};
-use super::run::{Run, attempts, lessons};
+use super::run::{Run, Story, attempts, lessons};
+use crate::engine::job::is_model_of;
 
 /// What the clients did, and the code on screen at the time. `open` is the step at which the learner
 /// has taken over, and can leave a client anywhere in its code.
 pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) -> Value {
     let (log, mut step, mut events) = (run.log(), None, Vec::new());
+    let Story { lesson, script, variant, .. } = run.story;
+    let running =
+        lesson.listings.iter().find(|it| is_model_of(it, script, variant)).map(|it| &it.id);
     for (index, event) in log.events().enumerate() {
         if let Some(id) = event.kind.step() {
             step = run.story.lesson.focus.iter().find(|step| step.step == id).or(open);
@@ -30,7 +34,8 @@ pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) ->
             fields["client"] = event.node.name().into();
             fields["time"] = (log.time_ms(index) - log.time_ms(0)).into();
             fields["step"] = json!(step.map(|step| &step.step));
-            fields["shown"] = json!(step.map_or(&[][..], |step| &step.listings));
+            let shown = step.into_iter().flat_map(|step| &step.listings);
+            fields["shown"] = json!(Vec::from_iter(shown.filter(|id| Some(*id) != running)));
             (fields["body"], fields["reply"]) = (body, json!(is_received.then_some(reply)));
             events.push(fields);
         }
@@ -52,14 +57,10 @@ pub(super) fn deviations(transcripts: &[Value]) -> Vec<String> {
 
 #[test]
 fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
-    let stories = lessons().chain(attempts()).filter(|it| it.script.models.is_empty());
+    let stories = lessons().chain(attempts());
     let mut all: Vec<_> =
         stories.map(|it| transcript(&it.name(), &it.run_to_end(), None)).collect();
-    for goal in GOALS
-        .iter()
-        .chain(&*ATTACKS)
-        .filter(|goal| !goal.step().listings.is_empty() && goal.story.script.models.is_empty())
-    {
+    for goal in GOALS.iter().chain(&*ATTACKS).filter(|goal| !goal.step().listings.is_empty()) {
         let runs = goal.plays.iter().map(|play| goal.replay(play));
         all.extend(runs.map(|run| transcript(&goal.story.name(), &run, Some(goal.step()))));
     }

@@ -3,11 +3,13 @@
 use std::sync::LazyLock;
 
 use lessons::lesson::{Goal, StepFocus};
+use protocol::ids::ObjectKind;
 use script::sim_driver::block_on;
 
 use super::run::{Run, Story, repairs};
 use crate::engine::goal::tests::cases::Case;
-use crate::engine::goal::{Board, Choice, Game, Standing};
+use crate::engine::goal::{Board, Choice, Game, Lab as _, Standing};
+use crate::engine::job::controller;
 use crate::engine::session::plan::Plan;
 use crate::testing::test_logs::{COURSE, random};
 
@@ -31,14 +33,14 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
 });
 
 /// Every order of every attack's moves, apart from requests for a held lock, which change nothing.
-/// A script's job has too many orders, so it gets random walks, and the search judges it.
+/// A job with a provider has too many orders, so it gets random walks, and the search judges it.
 pub(crate) static ATTACKS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
     let search = |story: Story| {
         let goal = story.lesson.attack(&story.variant)?.clone();
         let played = PlayedGoal { goal, story, plays: Vec::new() };
-        let plays = match played.goal.job.is_empty() {
-            true => played.enumerate(Game::is_blocked),
-            false => played.walk(),
+        let plays = match played.has_provider() {
+            true => played.walk(),
+            false => played.enumerate(Game::is_blocked),
         };
         Some(PlayedGoal { plays, ..played })
     };
@@ -61,6 +63,10 @@ pub(crate) struct Play {
 }
 
 impl PlayedGoal {
+    pub(crate) fn has_provider(&self) -> bool {
+        self.story.script.declarations.of_kind(ObjectKind::Provider).next().is_some()
+    }
+
     pub(super) fn position(&self) -> usize {
         self.story.lesson.focus.iter().position(|step| step.step == self.goal.id).unwrap()
     }
@@ -97,7 +103,14 @@ impl PlayedGoal {
         for choice in &play.moves {
             block_on(game.play(choice, &mut run.lab())).unwrap();
         }
-        game.finish_calls(&mut run.lab());
+        // A may still be paused before its release.
+        _ = block_on(run.lab().run("resume A"));
+        let interpreters = self.story.script.interpreters(&self.story.variant);
+        for interpreter in interpreters.iter().cycle().take(40) {
+            block_on(run.lab().run(&controller::step(interpreter.client.as_str()))).unwrap();
+        }
+        let has_job = |name| interpreters.iter().any(|it| it.client == name);
+        assert!(run.runner.clients().all(|it| it.job().has_ended() || !has_job(it.name())));
         run
     }
 

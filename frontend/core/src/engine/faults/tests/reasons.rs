@@ -4,7 +4,7 @@ use lessons::lesson::Lesson;
 use lessons::scenarios::{LEASE, TRANSFER};
 
 use super::verdicts::on_real_time;
-use super::verdicts::{lesson, scenario};
+use super::verdicts::{after_first_deposit, lesson, scenario};
 use crate::analysis::explain::caption;
 use crate::analysis::narration::sentence;
 use crate::testing::test_logs;
@@ -26,7 +26,7 @@ fn a_vote_says_whether_the_money_was_reserved() {
 #[test]
 fn a_retry_that_is_applied_again_says_that_keys_are_ignored() {
     for mut run in [
-        lesson("the-paused-holder", "strict", "wakes"),
+        scenario(&after_first_deposit("at_least")),
         lesson("one-name-one-writer", "published", "two-maps"),
     ] {
         run.choose("Lose a response").says("ignores idempotency keys, so it");

@@ -58,9 +58,20 @@ fn a_working_fence_keeps_every_deposit() {
     assert_eq!(run.log.violations(), []);
 }
 
+/// A script without a model, whose ledger has this guard and ignores idempotency keys.
+pub(super) fn after_first_deposit(guard: &str) -> String {
+    format!(
+        "time held\nclients A B\nlease job-lock\nresource ledger\nrules job-lock published\n\
+         rules ledger published guard={guard} atomic_write=on\nstep one \"One\"\n\
+         B acquire job-lock ttl=30s\nB write ledger balance=100\nB release job-lock"
+    )
+}
+
 #[test]
 fn each_lost_update_is_named_and_then_marked_as_earlier() {
-    let mut run = lesson("the-paused-holder", "unguarded", "works");
+    // The clients take their amounts from the step that has yet to run.
+    let later = "\nstep two \"Two\"\nA write ledger balance=A.balance-5\nB write ledger balance=B.balance+20";
+    let mut run = Run::at(&parse(&(after_first_deposit("none") + later)).unwrap(), "", 1, 1);
     let first = run.choose(STALE).says("so B's $20 is lost. The balance should be $115.");
     assert!(first.violated.contains(&Invariant::NoLostUpdate));
     run.choose(STALE).says(
@@ -224,12 +235,13 @@ fn a_client_retries_a_setup_request_whose_response_is_lost() {
 }
 
 #[test]
-fn a_client_whose_read_fails_starts_over() {
+fn a_client_whose_read_fails_reads_again() {
     let mut run = scenario(&on_real_time(LEASE));
     run.choose("Lose a response");
     run.enter("unreachable ledger read times=1");
     run.choose("Lose a response").says("[ledger: retry not applied twice]");
-    assert_eq!(run.log.events().filter(|event| event.kind.tag() == "lease_granted").count(), 2);
+    let count = |tag| run.log.events().filter(|event| event.kind.tag() == tag).count();
+    assert_eq!((count("reply_failed"), count("lease_granted")), (1, 1));
 }
 
 #[test]

@@ -7,11 +7,11 @@ use protocol::ids::ObjectKind;
 use script::parse;
 
 use super::Moves;
-use crate::engine::goal::{Board, Game, Kind, LessonLab, Standing, repairs};
-use crate::engine::program::Line;
-use crate::engine::program::markers::marked;
+use crate::engine::goal::job::terms;
+use crate::engine::goal::{Board, Game, Kind, LessonLab, Standing};
 use crate::engine::simulation::{Preview, START_MS, Simulation};
 use crate::engine::stage::Listing;
+use crate::engine::stage::markers::marked;
 use crate::playback::{Playback, Snapshot};
 
 pub struct Run {
@@ -28,7 +28,7 @@ impl Run {
     pub fn new(lesson: &Lesson, id: &str, moves: &Moves) -> Option<Self> {
         let (attempts, goal) = (lesson.attempts.as_ref()?, lesson.attack(id)?.clone());
         let step = attempts.steps.iter().find(|step| step.variant == id)?;
-        let (mut game, scripted) = (Game::new(&goal)?, repairs::moves(id)?);
+        let (mut game, scripted) = (Game::new(&goal)?, terms::moves(id)?);
         let (choices, is_scripted) = match moves {
             Moves::Own(own) => (own.as_slice(), false),
             Moves::Scripted(n) => (scripted.get(..*n).unwrap_or(scripted), true),
@@ -67,12 +67,10 @@ impl Run {
 fn staged(log: &Playback, step: &StepFocus, game: &Game) -> Snapshot {
     let mut snapshot = log.snapshot_at(log.len());
     log.stage(&mut snapshot, Some(&step.step), slice::from_ref(step));
-    if let Kind::Race(race) = &game.kind {
-        snapshot.emphasis.renews_to_check = race.calls[0].program().lines.contains(&Line::Renew);
-    }
+    snapshot.emphasis.renews_to_check = matches!(&game.kind, Kind::Job(it) if it.calls("renew"));
     let ledger = step.nodes.iter().find(|node| node.object_kind() == Some(ObjectKind::Resource));
     if let Some((ledger, damage)) = ledger.zip(game.board().damage) {
-        snapshot.emphasis.show_damage(ledger.clone(), damage.to_owned());
+        snapshot.emphasis.show_damage(ledger.clone(), damage);
     }
     snapshot
 }

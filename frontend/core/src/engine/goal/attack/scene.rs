@@ -4,8 +4,7 @@ use lessons::lesson::{Attempts, Lesson, Prediction, PredictionOption};
 use script::parse;
 
 use super::{Attack, Input, Run};
-use crate::engine::goal::race::{ATOMIC, FENCED, OTHER_VICTIM};
-use crate::engine::goal::retry::RECOGNIZED;
+use crate::engine::goal::job::{ATOMIC, FENCED, OTHER_VICTIM, RECOGNIZED};
 use crate::engine::goal::{Board, Standing};
 use crate::engine::stage::{Control, Place, Report, Scene};
 use crate::playback::Tone;

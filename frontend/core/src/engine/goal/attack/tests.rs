@@ -3,29 +3,18 @@
 use std::collections::BTreeSet;
 
 use lessons::lesson::{Attempts, Lesson};
-use script::sim_driver::block_on;
 use test_support::sweep;
 
 use super::scene::AttackResult;
 use super::*;
-use crate::engine::goal::{Game, Kind, Lab, race};
+use crate::engine::goal::{Game, Kind, job};
 use crate::playback::Tone;
 use crate::testing::fidelity::plays::ATTACKS;
 use crate::testing::test_logs::{COURSE, random};
 
 impl Game {
     pub(crate) fn is_blocked(&self, choice: &Choice) -> bool {
-        matches!(&self.kind, Kind::Race(it) if it.is_held_by_a() && *choice == Choice::Run(race::B))
-    }
-
-    pub(crate) fn finish_calls(&mut self, lab: &mut impl Lab) {
-        let Kind::Race(race) = &mut self.kind else { return };
-        // A may still be paused before its release.
-        _ = block_on(lab.run("resume A"));
-        for turn in 0..40 {
-            block_on(lab.run_line(&mut race.calls[turn % 2])).unwrap();
-        }
-        assert!(race.calls.iter().all(|call| call.line().is_none()));
+        matches!(&self.kind, Kind::Job(it) if it.is_held_by_a() && *choice == Choice::Run(job::B))
     }
 }
 
@@ -54,8 +43,8 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
     for (_, repair, is_right) in repairs() {
         let (id, mut results) = (repair.id.as_str(), BTreeSet::new());
         let played = ATTACKS.iter().find(|it| it.goal.id == id).unwrap();
-        if !played.goal.job.is_empty() {
-            // `billing` has the tests of these.
+        if played.has_provider() {
+            // `job` has the tests of these.
             continue;
         }
         // The correct balance, and those that the attack's task asks for.
@@ -70,7 +59,7 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
             let (mut run, result) = (played.finish(play), repair.result(&play.board));
             let mut has = |balance: &i64| run.has(&format!("{}.balance={balance}", store.name()));
             let is_broken = result == AttackResult::Broken;
-            let is_harmless = !is_broken && play.board.miss != Some(race::OTHER_VICTIM);
+            let is_harmless = !is_broken && play.board.miss != Some(job::OTHER_VICTIM);
             assert_eq!(
                 (has(&correct), damaged.iter().any(has)),
                 (is_harmless, is_broken),
@@ -110,7 +99,7 @@ fn sweep_a_report_agrees_with_the_diagram_and_explains_only_a_decided_attack() {
             let (scene, place) =
                 (repair.scene(&attack, &run), format!("{}: {attack:?}", repair.id));
             let is_harmful =
-                scene.report.tone == Tone::Harm || run.board.miss == Some(race::OTHER_VICTIM);
+                scene.report.tone == Tone::Harm || run.board.miss == Some(job::OTHER_VICTIM);
             assert_eq!(run.preview.snapshot.emphasis.has_harm(), is_harmful, "{place}");
             assert_eq!(scene.report.html.is_empty(), !repair.is_decided_by(&run), "{place}");
             let offered = Vec::from_iter(scene.controls.iter().filter(|it| it.is_enabled));
@@ -133,7 +122,7 @@ fn a_hint_is_for_the_latest_miss_and_stays_during_the_next_try() {
     let scene = |attack: &Attack| {
         repair.scene(attack, &Run::new(lesson, &repair.id, &attack.moves).unwrap())
     };
-    let (a, b, pause) = (&Choice::Run(race::A), &Choice::Run(race::B), &Choice::Expire);
+    let (a, b, pause) = (&Choice::Run(job::A), &Choice::Run(job::B), &Choice::Expire);
     let mut attack = Attack::new(Moves::Own(Vec::new()));
     for (moves, hint) in [
         (&[a, a, pause, a][..], "A's check has to pass"),
@@ -154,6 +143,6 @@ fn a_watchdogs_renewal_does_not_move_its_client_in_the_code() {
         let run = |lesson| Run::new(lesson, "stale-write-3", &Moves::Own(moves.to_vec()));
         COURSE.lessons.iter().find_map(run).unwrap().listings
     };
-    let moves = [Choice::Run(race::A), Choice::Alarm, Choice::Expire];
+    let moves = [Choice::Run(job::A), Choice::Alarm, Choice::Expire];
     assert_eq!(listings(&moves), listings(&moves[..1]));
 }

@@ -2,11 +2,10 @@
 
 use lessons::lesson::ListingLine;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{TraceEvent, TraceKind, Verb};
+use protocol::trace::{JobTurn, TraceEvent, TraceKind, Verb};
 use protocol::transaction::Decision;
 
-use super::Line;
-use crate::engine::stage::{Listing, Marker};
+use super::{Listing, Marker};
 use crate::playback::Names;
 use crate::wording::capitalize;
 
@@ -37,8 +36,9 @@ pub fn current_lines<'a>(
     events: impl Iterator<Item = &'a TraceEvent>,
 ) -> Vec<(NodeId, usize)> {
     let mut current = Vec::<(NodeId, usize)>::new();
-    let has_renew_line = lines.iter().any(|it| it.operation.as_deref() == Some(Line::Renew.name()));
-    let mut renewal = None;
+    let is_model = lines.iter().any(|line| line.step_line.is_some());
+    let has_renew_line = lines.iter().any(|line| sends(line, &Verb::Renew));
+    let (mut renewal, mut has_jobs) = (None, false);
     for event in events {
         // A watchdog's renewal leaves its client on the same line.
         if let TraceKind::RequestSent { operation, .. } = &event.kind
@@ -51,7 +51,10 @@ pub fn current_lines<'a>(
             continue;
         }
         let at = |node: &NodeId| current.iter().find(|(own, _)| own == node).map(|(_, at)| *at);
-        let (node, line) = if event.node.is_client() {
+        has_jobs |= is_model && matches!(event.kind, TraceKind::JobMoved { .. });
+        let (node, line) = if event.node.is_client() && has_jobs {
+            (&event.node, job_line(lines, at(&event.node), &event.kind))
+        } else if event.node.is_client() {
             (&event.node, client_line(lines, at(&event.node), &event.kind))
         } else {
             let Some((node, name)) = activity(event) else { continue };
@@ -69,32 +72,39 @@ pub fn current_lines<'a>(
     current
 }
 
-/// The line of a client's open request, or else the next line that sends one. A client whose last
-/// request is not in the listing has no line.
+fn sends(line: &ListingLine, operation: &Verb) -> bool {
+    line.operation.as_deref() == Some(operation.as_str())
+}
+
+/// A job logs its place. It has no line before its first step, nor once it has ended.
+fn job_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> Option<usize> {
+    use TraceKind::*;
+    match event {
+        JobMoved { turn: JobTurn::Begins, .. } => None,
+        JobMoved { state, .. } => lines.iter().position(|it| it.step_line == Some(state.line)),
+        RequestSent { .. } | ClientPaused => at.or_else(|| first_step(lines)),
+        _ => at,
+    }
+}
+
+fn first_step(lines: &[ListingLine]) -> Option<usize> {
+    lines.iter().position(|line| line.step_line.is_some())
+}
+
+/// Without a logged place: the line of a client's open request, or else the next line that sends one. A
+/// client whose last request is not in the listing has no line.
 fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> Option<usize> {
     use TraceKind::*;
-    if let Some(first) = lines.iter().position(|line| line.step_line.is_some()) {
-        // A job logs its place.
-        return match event {
-            JobMoved { state, .. } => lines.iter().position(|it| it.step_line == Some(state.line)),
-            RequestSent { .. } | ClientPaused => at.or(Some(first)),
-            _ => at,
-        };
-    }
     let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
-    let sent = |index: usize| Line::sending(&lines[index].operation.as_deref()?.into());
+    let is_release = |index: usize| sends(&lines[index], &Verb::Release);
     match event {
         // A write on the way to the `finally` block is an error handler's, which has no marked line.
-        RequestSent { operation, .. }
-            if Line::sending(operation) == Some(Line::Write)
-                && at.and_then(sent) == Some(Line::Release) =>
-        {
-            None
-        }
+        RequestSent { operation: Verb::Write, .. } if at.is_some_and(is_release) => None,
+        // A job that nothing has moved yet is on its first line.
+        RequestSent { .. } | ClientPaused if requests.clone().next().is_none() => first_step(lines),
         RequestSent { operation, .. } => {
-            let sends =
-                |index: &usize| lines[*index].operation.as_deref() == Some(operation.as_str());
-            at.filter(sends).or_else(|| requests.find(sends))
+            let is_own = |index: &usize| sends(&lines[*index], operation);
+            at.filter(is_own).or_else(|| requests.find(is_own))
         }
         ReplyReceived { outcome, .. } if outcome.is_success() => {
             requests.find(|index| at.is_some_and(|at| *index > at))
@@ -104,9 +114,9 @@ fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> O
         | ReplyDropped { .. }
         | ReplyFailed { .. }
         | RequestDropped { .. }
-        | RequestHeld { is_duplicate: false, .. } => match sent(at?) {
-            Some(Line::Acquire) => at,
-            _ => requests.find(|index| Some(*index) > at && sent(*index) == Some(Line::Release)),
+        | RequestHeld { is_duplicate: false, .. } => match at? {
+            at if sends(&lines[at], &Verb::Acquire) => Some(at),
+            at => requests.find(|index| *index > at && is_release(*index)),
         },
         // A client that pauses before its first request is about to send it.
         ClientPaused => at.or_else(|| requests.next()),
@@ -162,7 +172,8 @@ mod tests {
     fn clients_move_through_the_function_as_the_log_advances() {
         let turn = "acquire read write release -";
         assert_eq!(trail("the-paused-holder", "unguarded", "B"), format!("- {turn} {turn}"));
-        assert_eq!(trail("the-paused-holder", "strict", "A"), format!("- {turn} {turn}"));
+        let retried = "- acquire read write release acquire read write release -";
+        assert_eq!(trail("the-paused-holder", "strict", "A"), retried);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The search judges each fix, and the provider's stored total judges each play.
+//! The search judges each fix of a double charge, and the provider's stored total judges each play.
 
 use std::assert_matches;
 
@@ -82,7 +82,7 @@ fn the_job_that_opens_in_the_sandbox_is_the_last_fix() {
 
 #[test]
 fn a_play_wins_exactly_if_the_invoice_is_charged_twice_or_never() {
-    for played in ATTACKS.iter().filter(|it| !it.goal.job.is_empty()) {
+    for played in ATTACKS.iter().filter(|it| it.has_provider()) {
         for play in &played.plays {
             let (mut run, place) = (played.replay(play), format!("{}: {play:?}", played.goal.id));
             let is_harmed =

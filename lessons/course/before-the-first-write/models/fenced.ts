@@ -1,0 +1,22 @@
+import { SECONDS, clients, lease, resource } from "fencepost";
+
+const jobLock = lease();
+// A listing has 40 columns, so it uses a shorter name.
+const lock = jobLock;
+// The script stores the opening balance.
+const ledger = resource({ balance: 0 }, { fenced: true });
+const ROW = "balance";
+const TTL = 30 * SECONDS;
+
+async function adjust(amount: number) {
+  const token = await lock.acquire(TTL);
+  try {
+    const old = await ledger.read(ROW);
+    await ledger.write(ROW,
+      old.value + amount, { token });
+  } finally {
+    await lock.release(token);
+  }
+}
+
+clients({ A: () => adjust(-60), B: () => adjust(-30) });

@@ -1,0 +1,25 @@
+import { SECONDS, clients, lease, resource, rule } from "fencepost";
+
+const jobLock = lease();
+// A listing has 40 columns, so it uses a shorter name.
+const lock = jobLock;
+// The script stores the opening balance of $100.
+const ledger = resource({ balance: 0 }, { fenced: true });
+const ROW = "balance";
+const TTL = 30 * SECONDS;
+
+async function adjust(amount: number) {
+  const token = await lock.acquire(TTL);
+  try {
+    await ledger.claim(token);
+    const old = await ledger.read(ROW);
+    await ledger.write(ROW,
+      old.value + amount, { token });
+  } finally {
+    await lock.release(token);
+  }
+}
+
+clients({ A: () => adjust(20) });
+rule("One refund", () => ledger.balance <= 120);
+rule("The refund is paid", () => ledger.balance >= 120, { atEnd: true });

@@ -1,0 +1,22 @@
+import { SECONDS, clients, lease, resource } from "fencepost";
+
+const jobLock = lease();
+// A listing has 40 columns, so it uses a shorter name.
+const lock = jobLock;
+// The first deposit, or else the script, stores the opening balance.
+const ledger = resource({ balance: 0 });
+const ROW = "balance";
+const TTL = 30 * SECONDS;
+
+async function adjust(amount: number) {
+  const me = await lock.acquire(TTL);
+  try {
+    const old = await ledger.read(ROW);
+    await ledger.write(ROW,
+      old.value + amount);
+  } finally {
+    await lock.release(me);
+  }
+}
+
+clients({ A: () => adjust(-5), B: () => adjust(20) });
