@@ -205,7 +205,7 @@ mod tests {
         let source = Source::read("the-paused-holder").unwrap();
         let mut full = crate::publish::lesson(&source).unwrap();
         let (rest, _) = source.markdown.split_once("## short").unwrap();
-        let page = Page::parse(&format!("{rest}{section}"))?;
+        let page = Page::of(&Source { markdown: format!("{rest}{section}"), ..source })?;
         crate::publish::focus::add(&mut full, &page).unwrap();
         read(&page.talk.sections()[0], &page, &full)
     }

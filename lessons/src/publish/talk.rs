@@ -110,6 +110,7 @@ mod tests {
             ("@from strict wakes", "@code plain", "takes only @from"),
         ] {
             let page = super::Page::parse(&source.markdown.replace(from, to));
+            let page = page.map(|page| super::Page { models: source.models.clone(), ..page });
             let found = page.and_then(|page| {
                 present(&mut full.clone(), &source, &page, &mut Default::default())
             });

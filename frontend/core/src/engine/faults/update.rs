@@ -4,12 +4,12 @@
 //! depend on, so the experiment stops where a client would not have gone on.
 
 use protocol::ids::NodeId;
+use script::job::Mishap;
 
 use super::Experiment;
 use super::experiment::Turn;
 use super::routine::Stage;
 use crate::engine::job::controller;
-use script::job::Mishap;
 
 /// The position of an update in its experiment.
 pub(super) type UpdateId = usize;
