@@ -51,7 +51,7 @@ test("the main button names each action, and the code marks where each client is
     };
     await lesson.openAt(LOST_DEPOSIT);
     await play(lesson, ["Step A", "Step A", "Pause A"]);
-    assert.match(await code.locator("[aria-current]").innerText(), /ledger\.write\(old \+ amount\);\s*A$/);
+    assert.match(await code.locator("[aria-current]").innerText(), /ledger\.write\(ROW,\s*A$/);
     await press("Show me");
     await lesson.ask();
     assert.doesNotMatch(await page.getByRole("main").innerText(), /token|fence/i, "nothing gives the fix away");

@@ -68,7 +68,10 @@ impl InitialScenario {
                 script.title = lesson.entry.title;
                 // Each variant has its own model, and the link is for editing one of them.
                 if script.models.iter().any(|model| model.only.0.contains(&variant)) {
-                    return Ok(Self::at_end(script.of_variant(&variant)));
+                    let position = script.steps_of(&variant).position(|it| it.id == step);
+                    let opening = Self::at_end(script.of_variant(&variant));
+                    let step = position.map_or(opening.step, |position| position + 1);
+                    return Ok(opening.at("", step));
                 }
                 let opening = Self::at_end(script);
                 let found = opening.script.find_step(&variant, step);

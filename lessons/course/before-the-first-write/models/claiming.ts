@@ -1,7 +1,6 @@
 import { SECONDS, clients, lease, resource } from "fencepost";
 
 const jobLock = lease();
-// A listing has 40 columns, so it uses a shorter name.
 const lock = jobLock;
 // The script stores the opening balance.
 const ledger = resource({ balance: 0 }, { fenced: true });

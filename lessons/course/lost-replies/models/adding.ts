@@ -1,6 +1,5 @@
 import { clients, counter } from "fencepost";
 
-// The script stores the opening balance.
 const wallet = counter({ balance: 0 });
 
 async function adjust(amount: number) {

@@ -1,9 +1,7 @@
 import { SECONDS, clients, lease, resource, rule } from "fencepost";
 
 const jobLock = lease();
-// A listing has 40 columns, so it uses a shorter name.
 const lock = jobLock;
-// The script stores the opening balance of $100.
 const ledger = resource({ balance: 0 }, { fenced: true });
 const ROW = "balance";
 const TTL = 30 * SECONDS;

@@ -1,6 +1,5 @@
 import { clients, resource } from "fencepost";
 
-// The script stores the opening balance.
 const ledger = resource({ balance: 0 });
 const ROW = "balance";
 
