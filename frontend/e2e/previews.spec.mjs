@@ -10,9 +10,7 @@ import sharp from "sharp";
 import { baseURL } from "./pages.mjs";
 
 const pagesOf = (section, sources) =>
-  globSync("*", { cwd: `${import.meta.dirname}/../../lessons/${sources}` }).map(
-    (file) => `/${section}/${parse(file).name}`,
-  );
+  globSync(sources, { cwd: `${import.meta.dirname}/../../lessons` }).map((file) => `/${section}/${parse(file).name}`);
 
 async function previewOf(path) {
   const html = await (await fetch(baseURL + path)).text();
@@ -26,7 +24,7 @@ async function previewOf(path) {
 }
 
 test("each lesson and challenge has its own preview image, and other pages share one", async () => {
-  const pages = [...pagesOf("lessons", "course"), ...pagesOf("challenges", "challenges")];
+  const pages = [...pagesOf("lessons", "course/*"), ...pagesOf("challenges", "challenges/*.md")];
   assert.equal(new Set(await Promise.all(pages.map(previewOf))).size, pages.length);
   assert.equal(new Set(await Promise.all(["/", "/challenges", "/room", "/docs"].map(previewOf))).size, 1);
 });

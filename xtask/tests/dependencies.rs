@@ -68,11 +68,16 @@ fn protocol_depends_only_on_serde_and_strum() {
     check("protocol", &[&["protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
+/// Like [`check`], for a crate that may also have whatever `base` depends on.
+fn check_beyond(base: &str, package: &str, allowed: &[&[&str]]) {
+    let inherited = dependencies(base);
+    let inherited = Vec::from_iter(inherited.iter().map(String::as_str));
+    check(package, &[&[&inherited[..], &[package]], allowed].concat());
+}
+
 #[test]
 fn the_model_checker_adds_no_dependencies_to_script() {
-    let mut own = dependencies("model-checker");
-    dependencies("script").iter().for_each(|name| _ = own.remove(name));
-    assert_eq!(own, ["model-checker".to_owned()].into());
+    check_beyond("script", "model-checker", &[]);
 }
 
 #[test]
@@ -86,8 +91,17 @@ fn checker_depends_only_on_serde_and_a_seeded_generator() {
 }
 
 #[test]
-fn script_adds_only_strsim_and_tables_to_protocol() {
-    check("script", &[&["script", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS, TABLES]);
+fn script_adds_only_tables_to_protocol_and_function() {
+    check_beyond("function", "script", &[&["protocol"], SERDE_JSON, MACROS, TABLES]);
+}
+
+#[test]
+fn the_compiler_adds_only_a_parser_and_strsim() {
+    let found = tree(&["--package=function", "--depth=1", "--edges=normal"], "{p}");
+    let is_allowed = |name: &str| {
+        name.starts_with("oxc_") || ["function", "serde", "strum", "strsim"].contains(&name)
+    };
+    assert!(found.iter().all(|line| line.split(' ').next().is_some_and(is_allowed)), "{found:?}");
 }
 
 #[test]
@@ -100,26 +114,13 @@ fn the_interpreter_needs_no_parser() {
 
 #[test]
 fn lessons_adds_no_dependencies_to_script() {
-    check(
-        "lessons",
-        &[&["lessons", "protocol", "script", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS, TABLES],
-    );
+    check_beyond("script", "lessons", &[]);
 }
 
 #[test]
 fn the_front_ends_core_adds_only_a_url_decoder() {
-    let own = &[
-        "form_urlencoded",
-        "frontend-core",
-        "lessons",
-        "percent-encoding",
-        "protocol",
-        "room",
-        "script",
-        "model-checker",
-        "strsim",
-    ];
-    check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS, TABLES]);
+    let own = &["form_urlencoded", "lessons", "model-checker", "percent-encoding", "room"];
+    check_beyond("script", "frontend-core", &[own]);
 }
 
 /// One different feature of `syn` makes cargo compile it and every derive macro a second time.

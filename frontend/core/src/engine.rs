@@ -4,7 +4,6 @@ pub(crate) mod command;
 pub mod faults;
 pub mod goal;
 pub mod job;
-pub mod program;
 pub(crate) mod recipe;
 pub mod recovery;
 pub mod running;

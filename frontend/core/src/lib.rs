@@ -22,7 +22,7 @@ pub mod wording;
 // The views name a module without its folder.
 pub use analysis::{explain, narration, requests, takeaway, two_runs, what_if};
 pub use diagram::{layout, map, sequence};
-pub use engine::{faults, goal, job, program, recovery, running, session, simulation, stage};
+pub use engine::{faults, goal, job, recovery, running, session, simulation, stage};
 #[cfg(any(test, feature = "test-logs"))]
 pub use testing::test_logs;
 pub use workshop::{plan_file, stops};

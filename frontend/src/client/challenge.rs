@@ -9,7 +9,7 @@ use crate::compiler;
 pub(crate) async fn load(slug: &str) -> Result<Challenge, ApiError> {
     let challenge: Challenge = api::json_file(&format!("/challenges/{slug}.json")).await?;
     if let Some(models) = &challenge.models {
-        compiler::preload(models).await.map_err(api::malformed)?;
+        compiler::preload(models).map_err(api::malformed)?;
     }
     Ok(challenge)
 }

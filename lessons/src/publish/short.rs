@@ -228,7 +228,7 @@ mod tests {
             ("[strict]", "[typo]", "no variant typo"),
             ("@votes wakes", "@votes typo", "no kept step asks typo"),
             ("@votes wakes", "@votes wakes wakes wakes", "at most 2 votes"),
-            ("works ", "", "B.balance has no value"),
+            ("works ", "", "expect ledger.balance=95 but ledger.balance=-5"),
             ("@votes", "@takeaway", "or @run twice"),
             ("@votes", "@takeaway A\n@run [strict] typo: B\n@run", "has no step typo"),
             ("@votes wakes", "@demo-script", "add ### script"),

@@ -1,6 +1,7 @@
 //! Shows a script's jobs on the stage: their listing, each client's place in it, and its controls.
 
 pub(crate) mod controller;
+mod operation;
 pub mod report;
 #[cfg(test)]
 mod tests;
@@ -10,6 +11,8 @@ use protocol::ids::{Label, NodeId};
 use protocol::trace::{JobTurn, TraceEvent, TraceKind};
 use script::Script;
 use script::job::{Gap, Interpreter};
+
+pub(crate) use operation::Operation;
 
 use crate::engine::stage::{Act, Control, Line, Listing, Marker};
 use crate::playback::{Client, Playback, Snapshot, Tone};

@@ -19,6 +19,7 @@ mod design;
 mod fault;
 mod findings;
 mod function;
+mod guarantee;
 mod model;
 mod moves;
 pub mod pause;

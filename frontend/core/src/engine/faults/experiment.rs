@@ -55,13 +55,15 @@ pub(super) struct Turn {
     pub(super) command: String,
     /// The response that the later turns depend on.
     pub(super) required: Option<&'static str>,
+    /// Whether a request that gets no response is sent once more. Otherwise the experiment ends there.
+    pub(super) may_resend: bool,
     /// The TTL that the command asks for. It is kept apart, because it can depend on the connection.
     pub(super) ttl_ms: Option<u64>,
 }
 
 impl Turn {
     pub(super) fn new(command: String, required: Option<&'static str>) -> Self {
-        Self { command, required, ttl_ms: None }
+        Self { command, required, may_resend: true, ttl_ms: None }
     }
 
     fn text(&self) -> String {
@@ -179,12 +181,14 @@ impl Experiment {
             self.turns[turn].ttl_ms = Some(ttl_ms.max(SHORT_TTL_MS));
         }
         let (mut turns, declarations) = (self.turns.iter(), runner.script().declarations.clone());
-        let mut parsed = Ok(());
-        let mut next = |_: Option<&Outcome>| {
-            let turn = turns.next()?;
+        let (mut parsed, mut required) = (Ok(()), None);
+        let mut next = |outcome: Option<&Outcome>| {
+            let is_met = required.is_none() || required == outcome.map(Outcome::word);
+            let turn = turns.next().filter(|_| is_met)?;
+            required = turn.required;
             let command = command::parse(&declarations, &turn.text())
                 .map_err(|problem| parsed = Err(problem));
-            Some((command.ok()?, turn.required))
+            Some((command.ok()?, turn.required.filter(|_| turn.may_resend)))
         };
         runner
             .run_experiment(self.experiment_kind.map(Into::into), &plain(&self.title), &mut next)

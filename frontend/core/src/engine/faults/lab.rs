@@ -8,8 +8,9 @@ use protocol::trace::{DeliveryMode, ExperimentKind, TraceKind};
 use script::{Colocation, Command, Script};
 
 use super::experiment::{SideEffect, is_declared};
-use super::routine::{Routine, Stage};
+use super::routine::Routine;
 use super::{Experiment, WAIT_MAX_MS};
+use crate::engine::job::Operation;
 use crate::engine::job::controller::TTL_MS;
 use crate::engine::job::{Place, is_model_of};
 use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
@@ -214,7 +215,7 @@ impl<'a> Lab<'a> {
     }
 
     /// The requests of the code that the lesson shows, if they include this one.
-    pub(super) fn listed_with(&self, stage: Stage) -> Option<&Routine> {
+    pub(super) fn listed_with(&self, stage: Operation) -> Option<&Routine> {
         self.listed.as_ref().filter(|routine| routine.stages.contains(&stage))
     }
 
@@ -225,9 +226,9 @@ impl<'a> Lab<'a> {
     }
 
     /// The next request of the job that `client` is in the middle of.
-    pub(super) fn job_stage(&self, client: &NodeId) -> Option<Stage> {
+    pub(super) fn job_stage(&self, client: &NodeId) -> Option<Operation> {
         let (_, call) = self.job_of(client).filter(|it| it.is_working)?.next?;
-        Stage::sending(&call.as_str().into())
+        Operation::sending(&call.as_str().into())
     }
 
     /// The commands of `client` in the script's steps that have yet to run. In a lesson, those of the
@@ -251,13 +252,13 @@ impl<'a> Lab<'a> {
         client: &NodeId,
         routine: &Routine,
         objects: &[&NodeId],
-    ) -> Option<(Stage, bool)> {
+    ) -> Option<(Operation, bool)> {
         // The setup and earlier scenarios ran other code.
         let events = self.log.slice(self.staged.emphasis.scenario_start..self.log.len());
         let mut accepted = Vec::new();
         for event in events.rev().filter(|event| event.node == *client) {
             if let TraceKind::RequestSent { to, operation, .. } = &event.kind
-                && let Some(stage) = Stage::sending(operation)
+                && let Some(stage) = Operation::sending(operation)
                 && objects.contains(&to)
                 && routine.stages.contains(&stage)
             {

@@ -6,8 +6,8 @@ use protocol::trace::{ExperimentKind, TraceKind};
 use super::experiment::SideEffect;
 use super::ledger::{DEBIT, DEPOSIT, Ledger};
 use super::protected::{Protected, acquire};
-use super::routine::Stage;
 use super::{Experiment, Lab, WAIT_MAX_MS};
+use crate::engine::job::Operation;
 use crate::engine::job::controller;
 use crate::playback::{Client, Lease, Object, State};
 
@@ -55,7 +55,7 @@ impl<'a> Situation<'a> {
         let next_token = if authority.is_on("keep_token") { lease.token + 1 } else { 1 };
         let protected = Protected::find(lab, node, next_token);
         // The code on screen cannot take the lock and skip its work.
-        if protected.is_none() && lab.listed_with(Stage::Write).is_some() {
+        if protected.is_none() && lab.listed_with(Operation::Write).is_some() {
             return None;
         }
         let listed = protected.as_ref().and_then(Protected::ledger).filter(|it| it.is_listed());
@@ -160,7 +160,7 @@ impl<'a> Situation<'a> {
     fn stale_token(&self) -> Option<Experiment> {
         // Code that renews first never writes with its old token.
         let protected =
-            self.protected.as_ref().filter(|_| self.lab.listed_with(Stage::Renew).is_none())?;
+            self.protected.as_ref().filter(|_| self.lab.listed_with(Operation::Renew).is_none())?;
         let stale = self.lab.clients().find(|client| {
             token_of(client, self.node).is_some_and(|token| token < self.lease.token)
                 && protected.has_begun(&client.node)
@@ -182,10 +182,10 @@ impl<'a> Situation<'a> {
         let keeps_grant = self.is_held && ledger.admits(self.lease.token);
         let (amount, from) = match (ledger.is_listed(), ledger.unfinished_stage(writer)) {
             (true, Some(stage)) if keeps_grant => (DEBIT, stage),
-            (false, _) if keeps_grant => (DEPOSIT, Stage::Claim),
+            (false, _) if keeps_grant => (DEPOSIT, Operation::Claim),
             _ => {
                 self.end_call(&mut experiment, writer);
-                (DEPOSIT, Stage::Acquire)
+                (DEPOSIT, Operation::Acquire)
             }
         };
         let (routine, id) = (ledger.retrying_routine(), experiment.next_key());

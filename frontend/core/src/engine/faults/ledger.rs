@@ -7,9 +7,10 @@ use protocol::trace::{TraceKind, Verb};
 use script::{ClientCommand, Command, JobCommand, Term, Value};
 
 use super::experiment::{SideEffect, Turn};
-use super::routine::{Routine, Stage};
+use super::routine::Routine;
 use super::update::{Retry, Update, UpdateId};
 use super::{Experiment, Lab};
+use crate::engine::job::Operation;
 use crate::playback::{Object, Resource, State};
 
 /// The first value of a key that has none.
@@ -83,12 +84,12 @@ impl<'a> Ledger<'a> {
 
     /// Whether the clients run the code that a lesson shows.
     pub(super) fn is_listed(&self) -> bool {
-        self.lab.listed_with(Stage::Write).is_some()
+        self.lab.listed_with(Operation::Write).is_some()
     }
 
     /// The lesson's code, or else what a correct client does under the resource's rules.
     pub(super) fn routine(&self) -> Routine {
-        use Stage::{Acquire, Claim, Read, Release, Write};
+        use Operation::{Acquire, Claim, Read, Release, Write};
         if let Some(listed) = self.lab.listed_with(Write) {
             return listed.clone();
         }
@@ -121,7 +122,7 @@ impl<'a> Ledger<'a> {
         routine: &Routine,
         client: &NodeId,
         amount: i64,
-        from: Stage,
+        from: Operation,
         id: &str,
     ) -> Update {
         // A retry can apply it a second time.
@@ -145,7 +146,7 @@ impl<'a> Ledger<'a> {
         routine: &Routine,
         client: &NodeId,
         change: i64,
-        from: Stage,
+        from: Operation,
         id: &str,
     ) -> Update {
         let operand = format!("{}.{}", client.name(), self.key);
@@ -153,7 +154,7 @@ impl<'a> Ledger<'a> {
         // An expression cannot name a client or a key that contains a hyphen.
         let literal = match Value::parse(&operand).as_ref().map(|value| &value.terms[..]) {
             Ok([(_, Term::Read(_, parsed))]) if parsed.as_str() == self.key => None,
-            _ if from == Stage::Write => sum(self.pending_read(client)),
+            _ if from == Operation::Write => sum(self.pending_read(client)),
             _ => sum(self.stored().or(Some(OPENING_VALUE))),
         };
         let value = literal.unwrap_or_else(|| format!("{operand}{change:+}"));
@@ -167,11 +168,12 @@ impl<'a> Ledger<'a> {
         routine: &Routine,
         client: &NodeId,
         (change, value): (i64, &str),
-        from: Stage,
+        from: Operation,
         id: &str,
     ) -> Update {
-        let request =
-            |stage: &Stage| (*stage, self.request(*stage, routine, client, (change, value), id));
+        let request = |stage: &Operation| {
+            (*stage, self.request(*stage, routine, client, (change, value), id))
+        };
         let retry = match routine.sends(Argument::Key) {
             false => Retry::Rerun,
             true if self.is_listed() => Retry::RerunWithKey,
@@ -179,7 +181,7 @@ impl<'a> Ledger<'a> {
         };
         let update = Update::new(client, routine.stages.iter().map(request).collect(), retry);
         match self.lab.job_of(client) {
-            Some(job) if from == Stage::Acquire => {
+            Some(job) if from == Operation::Acquire => {
                 let (name, function) = (client.name(), job.interpreter.name());
                 update.by_job(Some(format!("{name} begin {function} {AMOUNT}={change}")))
             }
@@ -191,7 +193,7 @@ impl<'a> Ledger<'a> {
 
     fn request(
         &self,
-        stage: Stage,
+        stage: Operation,
         routine: &Routine,
         client: &NodeId,
         (change, value): (i64, &str),
@@ -207,23 +209,27 @@ impl<'a> Ledger<'a> {
         let [sends_token, sends_key, is_conditional] =
             [Argument::Token, Argument::Key, Argument::Version].map(|it| routine.sends(it));
         let request = match stage {
-            Stage::Acquire => {
+            Operation::Acquire => {
                 return acquisition(client, self.lease, ttl_ms, (!self.is_listed()).then_some(id));
             }
-            Stage::Claim => format!("claim {name}{grant}"),
-            Stage::Read => format!("read {name} {key}{}", token(sends_token && !self.is_listed())),
-            Stage::Renew => format!("renew {lease} ttl={ttl_ms}ms"),
+            Operation::Claim => format!("claim {name}{grant}"),
+            Operation::Read => {
+                format!("read {name} {key}{}", token(sends_token && !self.is_listed()))
+            }
+            Operation::Renew => format!("renew {lease} ttl={ttl_ms}ms"),
             // An attempt that starts over computes another value, so its key must name the operation.
-            Stage::Write | Stage::Add if sends_key && self.is_listed() && !is_conditional => {
+            Operation::Write | Operation::Add
+                if sends_key && self.is_listed() && !is_conditional =>
+            {
                 format!("apply {name} {key}+={change} id={id}")
             }
-            Stage::Write | Stage::Add => {
+            Operation::Write | Operation::Add => {
                 let options =
                     when(sends_key, &format!("id={id}")) + &when(is_conditional, "if=read");
                 format!("write {name} {key}={value}{}{options}", token(sends_token))
             }
-            Stage::Release if self.has_tokens() => format!("release {lease}"),
-            Stage::Release => format!("unlock {lease}"),
+            Operation::Release if self.has_tokens() => format!("release {lease}"),
+            Operation::Release => format!("unlock {lease}"),
         };
         Turn::new(format!("{} {request}", client.name()), stage.success())
     }
@@ -239,7 +245,7 @@ impl<'a> Ledger<'a> {
         if self.stored().is_none() && !std::mem::replace(&mut experiment.has_opened_ledger, true) {
             self.open(experiment, client, update);
         }
-        experiment.run_to(update, Stage::Write);
+        experiment.run_to(update, Operation::Write);
         update
     }
 
@@ -255,17 +261,17 @@ impl<'a> Ledger<'a> {
         let first = (OPENING_VALUE, &*OPENING_VALUE.to_string());
         if self.is_listed() {
             // The code on screen writes once per call, so the first value needs a call of its own.
-            let opening = self.storing(&routine, client, first, Stage::Acquire, &id);
+            let opening = self.storing(&routine, client, first, Operation::Acquire, &id);
             let opening = experiment.add_update(opening);
             experiment.run_to_end(opening);
         } else {
-            experiment.run_to(update, Stage::Read);
-            experiment.turns.push(self.request(Stage::Write, &routine, client, first, &id));
+            experiment.run_to(update, Operation::Read);
+            experiment.turns.push(self.request(Operation::Write, &routine, client, first, &id));
         }
     }
 
     /// The next request of the call that `client` is in, according to the log.
-    pub(super) fn next_stage(&self, client: &NodeId) -> Option<Stage> {
+    pub(super) fn next_stage(&self, client: &NodeId) -> Option<Operation> {
         self.lab.job_stage(client).or_else(|| {
             let routine = self.routine();
             let (stage, is_accepted) =
@@ -275,13 +281,13 @@ impl<'a> Ledger<'a> {
     }
 
     /// Like [`Self::next_stage`], provided that `client` has yet to write, and has what it needs for that.
-    pub(super) fn unfinished_stage(&self, client: &NodeId) -> Option<Stage> {
+    pub(super) fn unfinished_stage(&self, client: &NodeId) -> Option<Operation> {
         let lacks_token = !self.has_tokens() && self.guard() != Guard::None;
         self.next_stage(client).filter(|stage| match stage {
             _ if lacks_token => false,
-            Stage::Release => false,
+            Operation::Release => false,
             _ if self.lab.job_stage(client).is_some() => true,
-            Stage::Write => self.pending_read(client).is_some(),
+            Operation::Write => self.pending_read(client).is_some(),
             _ => self.stored().is_some(),
         })
     }
@@ -304,7 +310,7 @@ impl<'a> Ledger<'a> {
     }
 
     /// Continues the call that `client` began before the experiment, from `stage` through its write.
-    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, stage: Stage) {
+    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, stage: Operation) {
         let change = self.change(client, DEBIT, 1);
         let update = self.adding(&self.routine(), client, change, stage, &experiment.next_key());
         let update = experiment.add_update(update);
@@ -340,7 +346,7 @@ pub(super) fn acquisition(client: &NodeId, lock: &NodeId, ttl_ms: u64, id: Optio
         Some(id) => (format!("{client} acquire {name} request={id}"), "granted"),
         None => (format!("{client} acquire {name}"), "granted"),
     };
-    Turn { command, required: Some(response), ttl_ms: Some(ttl_ms) }
+    Turn { ttl_ms: Some(ttl_ms), ..Turn::new(command, Some(response)) }
 }
 
 fn chosen<T>(all: impl IntoIterator<Item = (T, bool)>) -> Vec<T> {

@@ -6,10 +6,10 @@ use protocol::trace::ExperimentKind;
 
 use super::lab::is_healthy;
 use super::ledger::{DEPOSIT, Ledger, acquisition};
-use super::routine::Stage;
 use super::transfer::Transfer;
 use super::update::{Retry, Update, UpdateId};
 use super::{Experiment, Lab};
+use crate::engine::job::Operation;
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {
@@ -48,7 +48,8 @@ impl<'a> Protected<'a> {
         match self {
             Self::Ledger(ledger) => {
                 let id = experiment.next_key();
-                let update = ledger.update(&ledger.routine(), client, amount, Stage::Acquire, &id);
+                let update =
+                    ledger.update(&ledger.routine(), client, amount, Operation::Acquire, &id);
                 ledger.begin(experiment, client, update)
             }
             Self::Accounts(_, lease) => acquire(experiment, client, lease),
@@ -67,7 +68,7 @@ impl<'a> Protected<'a> {
     pub(super) fn update(&self, experiment: &mut Experiment, holder: &NodeId) -> Option<()> {
         let update = self.begin(experiment, holder, DEPOSIT);
         match self {
-            Self::Ledger(_) => experiment.run_to(update, Stage::Release),
+            Self::Ledger(_) => experiment.run_to(update, Operation::Release),
             Self::Accounts(transfer, lease) => transfer.run_under(experiment, holder, lease)?,
         }
         Some(())
@@ -99,7 +100,7 @@ impl<'a> Protected<'a> {
             Self::Ledger(ledger) => {
                 match experiment.expiring {
                     Some(update) => experiment.attempt(update),
-                    None => ledger.finish(&mut experiment, client, Stage::Write),
+                    None => ledger.finish(&mut experiment, client, Operation::Write),
                 }
                 let (title, how) = match ledger.routine().sends(Argument::Token) {
                     true => ("Write with a stale token", "with its old token"),
@@ -129,8 +130,8 @@ impl<'a> Protected<'a> {
 pub(super) fn acquire(experiment: &mut Experiment, client: &NodeId, lease: &NodeId) -> UpdateId {
     let turn = acquisition(client, lease, experiment.ttl_ms, Some(&experiment.next_key()));
     let is_authority = lease.object_kind() == Some(ObjectKind::Lease);
-    let requests = Vec::from_iter(is_authority.then_some((Stage::Acquire, turn)));
+    let requests = Vec::from_iter(is_authority.then_some((Operation::Acquire, turn)));
     let update = experiment.add_update(Update::new(client, requests, Retry::Rerun));
-    experiment.run_to(update, Stage::Release);
+    experiment.run_to(update, Operation::Release);
     update
 }

@@ -6,9 +6,9 @@ use protocol::trace::ExperimentKind;
 use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
 use super::ledger::Ledger;
-use super::routine::Stage;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
+use crate::engine::job::Operation;
 use crate::playback::{Client, Object, State};
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.
@@ -46,7 +46,7 @@ pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
 }
 
 /// The ledger that `client` was about to update under a lock, and its next request.
-fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Stage)> {
+fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Operation)> {
     let mut leases: Vec<_> = client.beliefs.iter().map(|belief| &belief.lease).collect();
     // A client can still believe in a lease from an earlier scenario.
     leases.sort_by_key(|lease| lab.placed(ObjectKind::Lease).all(|it| it.node != **lease));

@@ -1,56 +1,12 @@
 //! The requests with which a client updates a value, in the order of a lesson's listing.
 
 use lessons::lesson::{Argument, Listing};
-use protocol::trace::Verb;
 
-/// What a request does for an update.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stage {
-    Acquire,
-    Claim,
-    Read,
-    /// Fails unless the client still holds the lock.
-    Renew,
-    /// Writes what the client has read, plus its amount.
-    Write,
-    /// Sends the amount itself, for a shard to add.
-    Add,
-    Release,
-}
-
-impl Stage {
-    pub(super) fn sending(operation: &Verb) -> Option<Self> {
-        Some(match operation {
-            Verb::Acquire | Verb::Lock => Self::Acquire,
-            Verb::Claim => Self::Claim,
-            Verb::Read => Self::Read,
-            Verb::Renew => Self::Renew,
-            Verb::Write => Self::Write,
-            Verb::Apply => Self::Add,
-            Verb::Release | Verb::Unlock => Self::Release,
-            _ => return None,
-        })
-    }
-
-    pub(super) fn updates(self) -> bool {
-        matches!(self, Self::Write | Self::Add)
-    }
-
-    /// The response without which the client would not send its next request.
-    pub(super) fn success(self) -> Option<&'static str> {
-        match self {
-            Self::Acquire | Self::Renew => Some("granted"),
-            Self::Claim => Some("claimed"),
-            Self::Read => Some("value"),
-            Self::Write | Self::Add => Some("applied"),
-            Self::Release => None,
-        }
-    }
-}
+use crate::engine::job::Operation;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Routine {
-    pub(super) stages: Vec<Stage>,
+    pub(super) stages: Vec<Operation>,
     /// The safeguards that the update carries.
     pub(super) arguments: Vec<Argument>,
 }
@@ -61,7 +17,7 @@ impl Routine {
         let (mut stages, mut arguments) = (Vec::new(), None);
         for line in &listing.lines {
             let Some(operation) = &line.operation else { continue };
-            let stage = Stage::sending(&operation.as_str().into())?;
+            let stage = Operation::sending(&operation.as_str().into())?;
             stages.push(stage);
             if stage.updates() {
                 arguments = Some(line.arguments.clone());
@@ -76,8 +32,8 @@ impl Routine {
 
     /// The stage that follows a response, unless the call then ends or starts over. A failure skips to
     /// the release.
-    pub(super) fn after(&self, stage: Stage, is_accepted: bool) -> Option<Stage> {
+    pub(super) fn after(&self, stage: Operation, is_accepted: bool) -> Option<Operation> {
         let mut later = self.stages.iter().copied().skip_while(|it| *it != stage).skip(1);
-        later.find(|it| is_accepted || stage != Stage::Acquire && *it == Stage::Release)
+        later.find(|it| is_accepted || stage != Operation::Acquire && *it == Operation::Release)
     }
 }

@@ -5,9 +5,9 @@ use protocol::ids::ObjectKind;
 use protocol::trace::ExperimentKind;
 
 use super::experiment::Turn;
-use super::routine::Stage;
 use super::update::{Retry, Update};
 use super::{Experiment, Lab};
+use crate::engine::job::Operation;
 use crate::playback::State;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -28,7 +28,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     if map_epoch > Some(shard.map_epoch) {
         ready.send(&client, format!("open {name} epoch=1"));
     }
-    let (id, listed) = (ready.next_key(), lab.listed_with(Stage::Add));
+    let (id, listed) = (ready.next_key(), lab.listed_with(Operation::Add));
     // A client that the lesson doesn't show sends a key if it expects to lose a response.
     let update = |expects_loss: bool| {
         let mut command = format!("{sender} apply {name} {key}+=1");
@@ -36,7 +36,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
         let sends_key = listed.map_or(expects_loss, |it| it.sends(Argument::Key));
         command.extend(sends_key.then(|| format!(" id={id}")));
         let retry = if sends_key { Retry::Resend } else { Retry::Rerun };
-        Update::new(&client, vec![(Stage::Add, Turn::new(command, None))], retry)
+        Update::new(&client, vec![(Operation::Add, Turn::new(command, None))], retry)
     };
 
     let mut crash = ready.clone();

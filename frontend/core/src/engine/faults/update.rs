@@ -8,7 +8,7 @@ use script::job::Mishap;
 
 use super::Experiment;
 use super::experiment::Turn;
-use super::routine::Stage;
+use crate::engine::job::Operation;
 use crate::engine::job::controller;
 
 /// The position of an update in its experiment.
@@ -20,7 +20,7 @@ pub(super) struct Update {
     client: NodeId,
     /// The command that gives the client this call as its job, until that has been planned.
     beginning: Option<String>,
-    requests: Vec<(Stage, Turn)>,
+    requests: Vec<(Operation, Turn)>,
     /// How many of the requests precede the client's next one.
     position: usize,
     /// The position of its first acquire among the experiment's turns.
@@ -41,7 +41,7 @@ pub(super) enum Retry {
 
 impl Update {
     /// An update whose requests are plain commands.
-    pub(super) fn new(client: &NodeId, requests: Vec<(Stage, Turn)>, retry: Retry) -> Self {
+    pub(super) fn new(client: &NodeId, requests: Vec<(Operation, Turn)>, retry: Retry) -> Self {
         let client = client.clone();
         Self { client, beginning: None, requests, position: 0, acquired_at: None, retry }
     }
@@ -55,18 +55,18 @@ impl Update {
     }
 
     /// Skips the requests before `stage`, which the client has already sent.
-    pub(super) fn starting_at(self, stage: Stage) -> Self {
+    pub(super) fn starting_at(self, stage: Operation) -> Self {
         Self { position: self.n_before(stage), ..self }
     }
 
-    fn n_before(&self, stage: Stage) -> usize {
+    fn n_before(&self, stage: Operation) -> usize {
         self.requests.iter().take_while(|(own, _)| *own < stage).count()
     }
 
     /// Its acquire's turn, and the number of requests that this lease has to last for. The write counts
     /// too, because an empty ledger gets its first value.
     pub(super) fn lease(&self) -> Option<(usize, usize)> {
-        Some((self.acquired_at?, self.n_before(Stage::Release)))
+        Some((self.acquired_at?, self.n_before(Operation::Release)))
     }
 }
 
@@ -86,7 +86,7 @@ impl Experiment {
     }
 
     /// Appends the update's requests before `stage`, each of which has to succeed.
-    pub(super) fn run_to(&mut self, id: UpdateId, stage: Stage) {
+    pub(super) fn run_to(&mut self, id: UpdateId, stage: Operation) {
         self.wake(&self.updates[id].client.clone());
         while self.updates[id].position < self.updates[id].n_before(stage) {
             self.send_next(id, true);
@@ -100,9 +100,12 @@ impl Experiment {
         }
     }
 
-    /// Appends the requests up to the one that changes the value, whose response can be any.
+    /// Appends the requests up to the one that changes the value, whose response can be any. An earlier
+    /// failure ends the attempt, as it does in the client's function.
     pub(super) fn attempt(&mut self, id: UpdateId) {
-        self.run_to(id, Stage::Write);
+        let first = self.turns.len();
+        self.run_to(id, Operation::Write);
+        self.turns[first..].iter_mut().for_each(|turn| turn.may_resend = false);
         self.send_next(id, false);
     }
 
@@ -117,7 +120,8 @@ impl Experiment {
     pub(super) fn retry(&mut self, id: UpdateId) -> &'static str {
         let Update { position, requests, retry, .. } = &self.updates[id];
         let (retry, position) = (*retry, *position);
-        if retry != Retry::Resend && requests.get(position).is_some_and(|it| it.0 == Stage::Release)
+        if retry != Retry::Resend
+            && requests.get(position).is_some_and(|it| it.0 == Operation::Release)
         {
             self.send_next(id, false);
         }
@@ -136,7 +140,7 @@ impl Experiment {
         let (client, beginning) = (update.client.clone(), update.beginning.take());
         self.wake(&client);
         beginning.into_iter().for_each(|command| self.push(command));
-        if stage == Stage::Acquire {
+        if stage == Operation::Acquire {
             self.updates[id].acquired_at.get_or_insert(self.turns.len());
         }
         self.turns.push(Turn { required: turn.required.filter(|_| must_succeed), ..turn });

@@ -14,11 +14,13 @@ use script::client::Outcome;
 use script::job::Response;
 
 use super::conditions::Conditions;
-use super::function::{Function, Operation};
+use super::function::Function;
 use super::model::{Effect, Model, Repeat};
 use super::moves::Cue;
 use super::plan::Fix;
 use super::{Actor, Design, Gap, Guard, Move, Settings};
+use crate::engine::job::Operation;
+use crate::engine::job::controller::{Action, wait};
 use crate::playback::Code;
 pub(super) use damage::Damage;
 use lock::Lock;
@@ -437,23 +439,19 @@ impl Model for Deposits {
             Move::Run(actor) => {
                 let loses = self.next_line(actor).updates()
                     && self.conditions.has(Move::LoseResponse(actor));
-                let fault = loses.then(|| format!("drop reply to {actor}"));
-                fault.into_iter().chain([format!("{actor} next")]).collect()
+                if loses { Action::LoseResponse } else { Action::Step }.commands(actor.id())
             }
             // The function's watchdog fires when its time has passed.
             Move::Renew(actor) => {
-                vec![format!(
-                    "wait {}ms",
-                    if self.has_timer_ahead(actor) { self.lock.timer_ms } else { 0 }
-                )]
+                vec![wait(if self.has_timer_ahead(actor) { self.lock.timer_ms } else { 0 })]
             }
-            _ if self.elapse() == Some(next) => vec![format!("wait {}s", self.settings.pause_s)],
+            _ if self.elapse() == Some(next) => vec![wait(self.settings.pause_ms())],
             Move::LoseStorage if self.design().has_lock() => {
                 vec!["crash lock and lose storage".to_owned(), "restart lock".to_owned()]
             }
             Move::Expire => vec!["wait until lock expires".to_owned()],
-            Move::Halt(actor) if actor.is_client() => vec![format!("pause {actor}")],
-            Move::Recover(actor) if actor.is_client() => vec![format!("resume {actor}")],
+            Move::Halt(actor) if actor.is_client() => Action::Pause.commands(actor.id()),
+            Move::Recover(actor) if actor.is_client() => Action::Resume.commands(actor.id()),
             Move::Halt(actor) => vec![format!("crash {} at now and stay down", actor.id())],
             Move::Recover(actor) => vec![format!("restart {}", actor.id())],
             Move::Partition(actor) => vec![partition(actor)],

@@ -7,35 +7,12 @@ use std::sync::{Arc, OnceLock};
 
 use script::compiler::{Compiled, preload};
 use script::job::Code;
-use strum::{EnumCount as _, EnumString, IntoStaticStr};
+use strum::EnumCount as _;
 
 use super::Guard;
+use crate::engine::job::Operation;
 
 const COMPILED: &str = include_str!("models/compiled.jsonl");
-
-/// The call that a line awaits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-pub(super) enum Operation {
-    Acquire,
-    Claim,
-    Read,
-    Renew,
-    Write,
-    Add,
-    Release,
-}
-
-impl Operation {
-    pub(super) fn name(self) -> &'static str {
-        self.into()
-    }
-
-    /// Whether it changes the balance.
-    pub(super) fn updates(self) -> bool {
-        matches!(self, Self::Write | Self::Add)
-    }
-}
 
 #[derive(Debug)]
 pub(super) struct Function {

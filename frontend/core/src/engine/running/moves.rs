@@ -5,7 +5,7 @@ use std::fmt;
 use protocol::ids::{NodeId, ObjectKind};
 use strum::{EnumIter, IntoEnumIterator as _};
 
-use super::function::Operation;
+use crate::engine::job::Operation;
 
 /// A card that has controls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter)]

@@ -1,7 +1,7 @@
 //! Decides whether a run has won or missed.
 //!
-//! Invariant: a win is a lost update in the log's verdict, or a rule of
-//! the model that the stored values break.
+//! Invariant: a win is a lost update or a second write in the log, or a rule of the model that the stored
+//! values break.
 
 use protocol::ids::{Label, ObjectKind};
 use protocol::invariant::Field;
@@ -31,6 +31,7 @@ pub(in crate::engine::goal) const RECOGNIZED: &str = "recognized";
 pub(super) struct Facts {
     /// The client whose update has been lost.
     erased: Option<Label>,
+    n_writes: usize,
     /// The title of each rule that is false now, and whether it counts only at the end.
     broken: Vec<(String, bool)>,
     /// Whether an object has recognized a duplicate, or has reported a draft as charged.
@@ -56,6 +57,7 @@ impl Facts {
         Self {
             // The verdict replays the whole log, and only a second write can erase an update.
             erased: (n_writes > 1).then(|| erased_writer(log)).flatten(),
+            n_writes,
             broken: broken.map(|rule| (rule.title.clone(), rule.is_at_end)).collect(),
             has_recognized: step().any(|event| {
                 matches!(
@@ -99,6 +101,14 @@ impl JobGame {
             return self.result_of_race(victim);
         }
         let is_over = self.is_over();
+        if self.terms.wins_by_second_write && is_over && self.facts.n_writes > 1 {
+            let caption = "One message is lost, and the customer is refunded twice.".to_owned();
+            return Some(Board {
+                caption,
+                damage: Some("refunded twice".to_owned()),
+                ..Board::won()
+            });
+        }
         match self.facts.broken.iter().find(|(_, is_at_end)| is_over || !is_at_end) {
             Some((title, _)) => {
                 let text = self.goal.breaks.iter().find(|it| it.rule == *title);

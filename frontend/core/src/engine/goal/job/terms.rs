@@ -6,6 +6,9 @@ use super::super::Choice;
 pub(super) struct Terms {
     /// The client whose update has to be lost. Without one, the learner has to break a rule of the model.
     pub(super) victim: Option<usize>,
+    /// Whether a second write wins instead. A lesson's faults make other calls too, which a rule about the
+    /// balance would take for duplicates.
+    pub(super) wins_by_second_write: bool,
     pub(super) delay: Delay,
     pub(super) losses: Losses,
     /// Whether the learner can give A's watchdog time to renew the lease.
@@ -37,6 +40,7 @@ pub(super) enum Losses {
 /// A's charge must erase B's deposit.
 const DEPOSIT: Terms = Terms {
     victim: Some(super::B),
+    wins_by_second_write: false,
     delay: Delay::Pause,
     losses: Losses::None,
     offers_renewal: false,
@@ -56,7 +60,8 @@ impl Terms {
             ("lose-deposit", _) | (_, "stale-write" | "lock-free") => DEPOSIT,
             ("beat-fence", _) | (_, "gap") => PURCHASES,
             ("double-refund-2" | "double-refund-3", _) => Self { ends_at_write: true, ..REFUND },
-            ("pay-twice", _) | (_, "double-refund") => REFUND,
+            ("pay-twice", _) => Self { wins_by_second_write: true, ..REFUND },
+            (_, "double-refund") => REFUND,
             ("charge-twice", _) | (_, "double-charge") => INVOICE,
             ("outwait-key", _) | (_, "expired-key") => Self { delay: Delay::Days, ..INVOICE },
             _ => return None,

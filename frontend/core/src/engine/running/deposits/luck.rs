@@ -3,7 +3,7 @@
 use protocol::trace::TraceKind;
 
 use super::Deposits;
-use crate::engine::running::function::Operation;
+use crate::engine::job::Operation;
 use crate::engine::running::{Actor, Guard};
 
 /// What kept a run from damage that its design allows.

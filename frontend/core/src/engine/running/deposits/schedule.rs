@@ -1,7 +1,7 @@
 //! Chooses which client runs next.
 
 use super::{Deposits, Obstacle, StopReason};
-use crate::engine::running::function::Operation;
+use crate::engine::job::Operation;
 use crate::engine::running::model::{Model as _, Repeat};
 use crate::engine::running::moves::Cue;
 use crate::engine::running::{Actor, Move};

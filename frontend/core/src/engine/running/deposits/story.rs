@@ -3,7 +3,7 @@
 use strum::IntoEnumIterator as _;
 
 use super::{Deposits, Luck, Safeguard};
-use crate::engine::running::function::Operation;
+use crate::engine::job::Operation;
 use crate::engine::running::model::Model as _;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;

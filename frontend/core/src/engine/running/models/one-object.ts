@@ -1,7 +1,6 @@
 import { clients, counter } from "fencepost";
 
 const ledger = counter({ balance: 0 });
-const ROW = "balance";
 
 async function adjust(n: number) {
   await ledger.add("balance", n);

@@ -6,8 +6,9 @@ mod report;
 
 use lessons::html::highlight::{JAVASCRIPT, line_html};
 
+use crate::engine::job::Operation;
 use crate::engine::running::deposits::{CLIENTS, Deposits};
-use crate::engine::running::function::{Function, Operation};
+use crate::engine::running::function::Function;
 use crate::engine::running::model::Model as _;
 use crate::engine::running::scene::{Control, PromptChoices, Report, SystemView};
 use crate::engine::running::{Actor, Fault, Gap, Guard, Move, Press, System};

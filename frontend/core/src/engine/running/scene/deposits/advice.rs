@@ -4,8 +4,9 @@
 
 use strum::IntoEnumIterator as _;
 
-use crate::engine::recipe::{Guarantee, Recipe};
+use crate::engine::recipe::Recipe;
 use crate::engine::running::deposits::{CLIENTS, Deposits, Safeguard};
+use crate::engine::running::guarantee::Guarantee;
 use crate::engine::running::scene::{Control, Rating, Report};
 use crate::engine::running::{Entry, Fault, Guard, Move, Press};
 use crate::playback::Tone;

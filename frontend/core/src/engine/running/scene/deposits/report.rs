@@ -1,8 +1,8 @@
 //! Says why the clients have stopped.
 
 use super::place;
+use crate::engine::job::Operation;
 use crate::engine::running::deposits::{CLIENTS, Deposits, Failure, Luck, Safeguard, StopReason};
-use crate::engine::running::function::Operation;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;
 use crate::engine::running::scene::{Control, Need, Rating, Report};

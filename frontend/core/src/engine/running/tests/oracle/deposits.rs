@@ -6,8 +6,8 @@ use protocol::sim::World;
 use protocol::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
 
 use super::Checks;
+use crate::engine::job::Operation;
 use crate::engine::running::Guard;
-use crate::engine::running::function::Operation;
 use crate::engine::running::moves::object;
 use crate::engine::running::{Actor, Move, Record, Settings};
 use crate::playback::{Code, Tone, is_partition};
@@ -201,9 +201,7 @@ impl<'a> Books<'a> {
                     client.has_written_unlocked = true;
                 }
             }
-            RequestSent { operation, .. } => {
-                self.sent = operation.as_str().replace("apply", "add").parse().ok()
-            }
+            RequestSent { operation, .. } => self.sent = Operation::sending(operation),
             // The watchdog's renewal is not a line.
             _ if self.sent == Some(Operation::Renew) && spec.guard == Guard::Watchdog => {}
             WriteRefused { presented, high_water_mark, .. }
