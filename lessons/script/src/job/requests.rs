@@ -119,18 +119,22 @@ impl Call<'_> {
                 let (token, ttl_ms) = (self.token()?, second.unsigned()?);
                 Request::Renew(Renew { holder, nonce, token, ttl_ms, request_id: None })
             }
-            _ => Request::Release(Release { token: self.token()? }),
+            "release" => Request::Release(Release { token: self.token()? }),
+            other => return Err(unhandled(other)),
         })
     }
 
     fn lock_server(&mut self) -> Result<Request, String> {
         let value = self.options.take("value", Argument::text)?;
         let value = value.unwrap_or_else(|| nonce_of(self.interpreter.client));
-        if self.name == "unlock" {
-            return Ok(Request::Unlock(Unlock { value }));
-        }
-        self.options.take("wait", Argument::flag)?;
-        Ok(Request::Lock(Lock { value, ttl_ms: self.arguments[0].unsigned()? }))
+        Ok(match self.name {
+            "lock" => {
+                self.options.take("wait", Argument::flag)?;
+                Request::Lock(Lock { value, ttl_ms: self.arguments[0].unsigned()? })
+            }
+            "unlock" => Request::Unlock(Unlock { value }),
+            other => return Err(unhandled(other)),
+        })
     }
 
     /// The client adds the storage loss that it knows of, so this is no verbatim request.
@@ -157,7 +161,8 @@ impl Call<'_> {
                     values.fields()?.into_iter().map(amount).collect::<Result<_, String>>()?,
                 )
             }
-            _ => Change::Delete,
+            "delete" => Change::Delete,
+            other => return Err(unhandled(other)),
         };
         let filters = match change {
             Change::Insert(_) => None,
@@ -168,10 +173,17 @@ impl Call<'_> {
 
     fn resource(&mut self) -> Result<Request, String> {
         let key = key(self.object, self.arguments[0].text::<Label>()?.as_str())?;
-        if self.name == "read" {
-            let (lease, token) = self.grant()?.unzip();
-            return Ok(Request::Read(Read { lease, token, key }));
+        match self.name {
+            "read" => {
+                let (lease, token) = self.grant()?.unzip();
+                Ok(Request::Read(Read { lease, token, key }))
+            }
+            "write" => self.write(key),
+            other => Err(unhandled(other)),
         }
+    }
+
+    fn write(&mut self, key: Label) -> Result<Request, String> {
         // A write must have a token, so one without carries 0, which no lease grants.
         let token = self.options.take("token", Argument::unsigned)?.unwrap_or(no_token()?);
         let lease = match self.lease_of_token()? {
@@ -193,10 +205,10 @@ impl Call<'_> {
         let value = self.arguments[1].signed()?;
         let seq = self.options.take("seq", Argument::unsigned)?;
         Ok(Request::Apply(Apply {
-            op: if self.name == "add" {
-                Op::Add { key, amount: value }
-            } else {
-                Op::Put { key, value }
+            op: match self.name {
+                "add" => Op::Add { key, amount: value },
+                "set" => Op::Put { key, value },
+                other => return Err(unhandled(other)),
             },
             op_id: self.options.take("key", Argument::text)?,
             map_epoch: self.options.take("epoch", Argument::unsigned)?,
@@ -230,7 +242,10 @@ impl Call<'_> {
                 amount: first.given().map(Argument::signed).transpose()?,
             }),
             "retrieve" => Request::RetrieveDraft(RetrieveDraft { draft: first.unsigned()? }),
-            _ => Request::ConfirmDraft(ConfirmDraft { draft: first.unsigned()?, settlement }),
+            "confirm" => {
+                Request::ConfirmDraft(ConfirmDraft { draft: first.unsigned()?, settlement })
+            }
+            other => return Err(unhandled(other)),
         })
     }
 
@@ -259,6 +274,11 @@ impl Call<'_> {
         let position = named.or_else(|| all.next().filter(|_| all.next().is_none()));
         Ok(position.and_then(|position| nodes[position].name().try_into().ok()))
     }
+}
+
+/// A call that is only in the table must not be sent as another one.
+fn unhandled(call: &str) -> String {
+    format!("`{call}` has no request: add one in {}", file!())
 }
 
 const SPECIFY_LEASE: &str = "say which lease has granted the token: add `{ lease: name }`";
