@@ -16,15 +16,15 @@ use stateright::{Checker as _, Model as _};
 
 fn main() -> Result<(), String> {
     let (model, started_at) = (TransferModel::default(), Instant::now());
-    let with_stateright = |start| {
+    let with_stateright = |tables| {
         let properties = TransferProperty::ALL.to_vec();
-        let adapter = peer::StaterightAdapter { model, start, properties };
+        let adapter = peer::StaterightAdapter { model, tables, properties };
         adapter.checker().threads(1).spawn_bfs().join().unique_state_count()
     };
     let n_states = match std::env::args().nth(1).as_deref() {
         Some("ours") => Explorer::new(model).exhaust().1,
-        Some("stateright") => with_stateright(model.start_without_tables()),
-        Some("stateright-tables") => with_stateright(model.start()),
+        Some("stateright") => with_stateright(None),
+        Some("stateright-tables") => with_stateright(Some(Default::default())),
         _ => return Err("name a checker: ours, stateright or stateright-tables".to_owned()),
     };
     let seconds = started_at.elapsed().as_secs_f64();

@@ -50,6 +50,7 @@ pub enum Verdict<P, A> {
 #[derive(Debug)]
 pub struct Explorer<M: Model> {
     model: M,
+    tables: M::Tables,
     /// The bits of the invariants to check.
     checked_bits: u32,
     /// Maps each visited state's fingerprint to its parent's. The initial state maps to itself.
@@ -72,7 +73,8 @@ impl<M: Model> Explorer<M> {
         seen.insert(fingerprint, fingerprint);
         let queue = VecDeque::from([(start, fingerprint, 0)]);
         let checked_bits = always::<M::Property>().map(M::Property::bit).sum();
-        Self { model, checked_bits, seen, queue, depth: 0, property_bits: 0, first_violation: None }
+        let (tables, depth, property_bits, first_violation) = Default::default();
+        Self { model, tables, checked_bits, seen, queue, depth, property_bits, first_violation }
     }
 
     /// Checks only `invariant`, and ignores violations of the others.
@@ -112,7 +114,9 @@ impl<M: Model> Explorer<M> {
         let Some((state, parent, depth)) = self.queue.pop_front() else { return false };
         self.depth = depth;
         for action in self.model.actions(&state) {
-            let Some(next) = self.model.next(&state, &action) else { continue };
+            let Some(next) = self.model.next_with(&mut self.tables, &state, &action) else {
+                continue;
+            };
             let fingerprint = fingerprint(&next);
             let Entry::Vacant(unseen) = self.seen.entry(fingerprint) else { continue };
             unseen.insert(parent);

@@ -1,6 +1,6 @@
 //! The traits that a model implements: its states, transitions and properties.
 
-use core::fmt::Display;
+use core::fmt::{Debug, Display};
 use core::hash::Hash;
 
 use protocol::invariant::Invariant;
@@ -37,6 +37,8 @@ pub trait Model {
     type Action: Display;
     /// The properties to check.
     type Property: Property;
+    /// What a search keeps beside its states, to find their successors sooner.
+    type Tables: Default + Debug;
 
     /// Whether this model checks `property`. Models that share a property type may check only some.
     fn checks(&self, _property: Self::Property) -> bool {
@@ -51,6 +53,16 @@ pub trait Model {
 
     /// Returns the successor state, or `None` if `action` is not enabled in `last`.
     fn next(&self, last: &Self::State, action: &Self::Action) -> Option<Self::State>;
+
+    /// Like [`Self::next`], for a search whose `tables` only this model has used.
+    fn next_with(
+        &self,
+        _tables: &mut Self::Tables,
+        last: &Self::State,
+        action: &Self::Action,
+    ) -> Option<Self::State> {
+        self.next(last, action)
+    }
 
     /// Returns the property bits: the invariants that the last step violated, and the reachability
     /// properties that it satisfied.

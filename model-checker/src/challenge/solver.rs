@@ -36,6 +36,7 @@ impl<G: Game> Model for Continuation<'_, G> {
     type State = (G::State, bool);
     type Action = G::Move;
     type Property = GoalNotReached;
+    type Tables = ();
 
     fn start(&self) -> Self::State {
         (self.state.clone(), false)

@@ -134,6 +134,7 @@ impl Model for LeaseModel {
     type State = LeaseState;
     type Action = Action;
     type Property = LeaseProperty;
+    type Tables = ();
 
     fn start(&self) -> LeaseState {
         self.state_space().start()

@@ -270,6 +270,7 @@ impl Model for NonblockingModel {
     type State = State;
     type Action = Action;
     type Property = TransferProperty;
+    type Tables = ();
 
     fn checks(&self, property: TransferProperty) -> bool {
         use TransferProperty::{Aborts, Agreement, Commits, InDoubt, MoneyConserved, Validity};

@@ -5,7 +5,7 @@ use protocol::transaction::coordinator::Phase;
 
 use super::nodes::{CoordinatorInput, ParticipantInput};
 use super::system::{Responses, TransferState};
-use super::tables::Tables;
+use super::tables::{Nodes, Tables};
 use super::{Action, ClientRequest, ExtraRequest, InFlight, TransferModel};
 use crate::model::Model;
 use crate::property::TransferProperty;
@@ -14,6 +14,7 @@ impl Model for TransferModel {
     type State = TransferState;
     type Action = Action;
     type Property = TransferProperty;
+    type Tables = Tables;
 
     fn start(&self) -> TransferState {
         self.start()
@@ -27,6 +28,15 @@ impl Model for TransferModel {
         self.next(last, action)
     }
 
+    fn next_with(
+        &self,
+        tables: &mut Tables,
+        last: &TransferState,
+        action: &Action,
+    ) -> Option<TransferState> {
+        self.step(Some(tables), last, action)
+    }
+
     fn property_bits(state: &TransferState) -> u32 {
         state.property_bits()
     }
@@ -35,13 +45,7 @@ impl Model for TransferModel {
 impl TransferModel {
     /// Returns the initial state.
     pub fn start(&self) -> TransferState {
-        TransferState::new(self, Tables::new())
-    }
-
-    /// The same state, whose successors run a state machine in every step. A search from it checks
-    /// that reusing the steps' results changes nothing.
-    pub fn start_without_tables(&self) -> TransferState {
-        TransferState::new(self, Tables::default())
+        TransferState::new(self)
     }
 
     /// Returns the enabled actions in a deterministic order.
@@ -102,7 +106,16 @@ impl TransferModel {
 
     /// Returns the successor state, or `None` if `action` is not enabled in `last`.
     pub fn next(&self, last: &TransferState, action: &Action) -> Option<TransferState> {
-        let mut state = last.begin_step();
+        self.step(None, last, action)
+    }
+
+    fn step(
+        &self,
+        tables: Option<&mut Tables>,
+        last: &TransferState,
+        action: &Action,
+    ) -> Option<TransferState> {
+        let (mut state, nodes) = (last.begin_step(), &mut Nodes { model: self, tables });
         match action {
             Action::Run(request) => {
                 match request {
@@ -112,17 +125,17 @@ impl TransferModel {
                     }
                 }
                 let txn = u8::from(*request == ClientRequest::Second);
-                state.step_coordinator(self, txn, CoordinatorInput::Run(*request));
+                state.step_coordinator(nodes, txn, CoordinatorInput::Run(*request));
             }
             Action::Deliver(in_flight) => {
                 let message = state.take(in_flight)?;
                 match in_flight {
                     InFlight::To(_, account, _) => {
                         let input = ParticipantInput::Message(message);
-                        state.step_account(self, *account, input, Responses::Sent);
+                        state.step_account(nodes, *account, input, Responses::Sent);
                     }
                     InFlight::From(txn, ..) => {
-                        state.step_coordinator(self, *txn, CoordinatorInput::Message(message));
+                        state.step_coordinator(nodes, *txn, CoordinatorInput::Message(message));
                     }
                 }
             }
@@ -132,9 +145,9 @@ impl TransferModel {
                 let InFlight::To(txn, account, _) = in_flight else { return None };
                 if *has_arrived {
                     let input = ParticipantInput::Message(message.clone());
-                    state.step_account(self, *account, input, Responses::Lost);
+                    state.step_account(nodes, *account, input, Responses::Lost);
                 }
-                state.step_coordinator(self, *txn, CoordinatorInput::Message(message));
+                state.step_coordinator(nodes, *txn, CoordinatorInput::Message(message));
             }
             Action::Lose(in_flight) => {
                 state.remaining_mut().losses -= 1;
@@ -148,24 +161,26 @@ impl TransferModel {
             }
             Action::FireAlarm(txn) => {
                 state.remaining_mut().alarms -= 1;
-                state.step_coordinator(self, *txn, CoordinatorInput::Alarm);
+                state.step_coordinator(nodes, *txn, CoordinatorInput::Alarm);
             }
             Action::Inquire(account) => {
                 state.remaining_mut().inquiries -= 1;
-                state.step_account(self, *account, ParticipantInput::Inquire, Responses::Sent);
+                state.step_account(nodes, *account, ParticipantInput::Inquire, Responses::Sent);
             }
-            Action::Complete(txn) => state.step_coordinator(self, *txn, CoordinatorInput::Complete),
+            Action::Complete(txn) => {
+                state.step_coordinator(nodes, *txn, CoordinatorInput::Complete)
+            }
             Action::Crash(txn) => {
                 state.remaining_mut().crashes -= 1;
-                state.step_coordinator(self, *txn, CoordinatorInput::Crash);
+                state.step_coordinator(nodes, *txn, CoordinatorInput::Crash);
             }
             Action::LoseLog(txn) => {
                 state.remaining_mut().storage_losses -= 1;
-                state.step_coordinator(self, *txn, CoordinatorInput::LoseLog);
+                state.step_coordinator(nodes, *txn, CoordinatorInput::LoseLog);
             }
             Action::LoseAccount(account) => {
                 state.remaining_mut().storage_losses -= 1;
-                state.lose_account(self, *account);
+                state.lose_account(nodes, *account);
             }
         }
         state.check_properties(self);

@@ -6,7 +6,7 @@ use protocol::transaction::account::{Account, AccountRecord, HoldState};
 use protocol::transaction::coordinator::{Phase, TxnCoordinator};
 
 use super::nodes::{AccountNode, CoordinatorInput, CoordinatorNode, ParticipantInput};
-use super::tables::Tables;
+use super::tables::Nodes;
 use crate::hashed_arc::HashedArc;
 use crate::model::Property as _;
 use crate::property::TransferProperty;
@@ -28,7 +28,6 @@ pub struct TransferState {
     /// Whether the extra request has yet to be sent.
     has_extra_request: bool,
     property_bits: u32,
-    tables: Tables,
 }
 
 /// An account's balance and its state for each transaction.
@@ -47,7 +46,7 @@ pub(crate) enum Responses {
 }
 
 impl TransferState {
-    pub(crate) fn new(model: &TransferModel, tables: Tables) -> Self {
+    pub(crate) fn new(model: &TransferModel) -> Self {
         let account = |index| {
             let balance = Some(model.balance(index));
             let record = AccountRecord { balance, ..AccountRecord::default() };
@@ -69,7 +68,6 @@ impl TransferState {
                 ExtraRequest::OtherLegs | ExtraRequest::SecondTransfer
             ),
             property_bits: 0,
-            tables,
         }
     }
 
@@ -162,20 +160,20 @@ impl TransferState {
     }
 
     /// Erases an account's storage, and with it the outbox.
-    pub(crate) fn lose_account(&mut self, model: &TransferModel, account: u8) {
+    pub(crate) fn lose_account(&mut self, nodes: &mut Nodes<'_>, account: u8) {
         self.network.retain(|it| !matches!(**it, InFlight::From(_, from, _) if from == account));
-        self.step_account(model, account, ParticipantInput::LoseStorage, Responses::Lost);
+        self.step_account(nodes, account, ParticipantInput::LoseStorage, Responses::Lost);
     }
 
     pub(crate) fn step_account(
         &mut self,
-        model: &TransferModel,
+        nodes: &mut Nodes<'_>,
         account: u8,
         input: ParticipantInput,
         responses: Responses,
     ) {
         let node = &mut self.accounts[usize::from(account)];
-        let step = self.tables.account_step(model, node.take().expect(IN_MODEL), input);
+        let step = nodes.account_step(node.take().expect(IN_MODEL), input);
         *node = Some(step.node.clone());
         if responses == Responses::Sent {
             step.sent.iter().for_each(|in_flight| self.enqueue(in_flight.clone()));
@@ -184,12 +182,12 @@ impl TransferState {
 
     pub(crate) fn step_coordinator(
         &mut self,
-        model: &TransferModel,
+        nodes: &mut Nodes<'_>,
         txn: u8,
         input: CoordinatorInput,
     ) {
         let node = &mut self.nodes[usize::from(txn)];
-        let step = self.tables.coordinator_step(model, node.take().expect(IN_MODEL), input);
+        let step = nodes.coordinator_step(node.take().expect(IN_MODEL), input);
         *node = Some(step.node.clone());
         if step.empties_outbox {
             self.network.retain(|it| !matches!(**it, InFlight::To(from, ..) if from == txn));

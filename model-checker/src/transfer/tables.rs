@@ -4,8 +4,8 @@
 //! and run no state machine.
 
 use std::fmt;
-use std::hash::{Hash, Hasher};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::hash::Hash;
+use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -15,13 +15,9 @@ use super::nodes::{
 use super::{InFlight, TransferModel};
 use crate::hashed_arc::HashedArc;
 
-/// The tables of one model's states, which are freed with the last of those. Without tables, every
-/// step runs its state machine. They are no part of a state's identity.
-#[derive(Clone, Default)]
-pub(crate) struct Tables(Option<Arc<Mutex<Contents>>>);
-
+/// The states that one search has met, and their steps.
 #[derive(Default)]
-struct Contents {
+pub struct Tables {
     coordinators: FxHashSet<HashedArc<CoordinatorNode>>,
     accounts: FxHashSet<HashedArc<AccountNode>>,
     messages: FxHashSet<HashedArc<InFlight>>,
@@ -39,56 +35,44 @@ fn intern<T: Eq + Hash>(stored: &mut FxHashSet<HashedArc<T>>, value: &mut Hashed
     }
 }
 
-impl Tables {
-    pub(crate) fn new() -> Self {
-        Self(Some(Arc::default()))
-    }
+/// Takes the nodes' steps. Without tables, every step runs its state machine.
+pub(crate) struct Nodes<'a> {
+    pub(crate) model: &'a TransferModel,
+    pub(crate) tables: Option<&'a mut Tables>,
+}
 
+impl Nodes<'_> {
     pub(crate) fn coordinator_step(
-        &self,
-        model: &TransferModel,
+        &mut self,
         node: HashedArc<CoordinatorNode>,
         input: CoordinatorInput,
     ) -> Arc<CoordinatorStep> {
-        let Some(contents) = &self.0 else { return node.step(model, &input).into() };
-        let contents = &mut *contents.lock().unwrap_or_else(PoisonError::into_inner);
-        let entry = contents.coordinator_steps.entry((node, input));
+        let Some(tables) = &mut self.tables else { return node.step(self.model, &input).into() };
+        let entry = tables.coordinator_steps.entry((node, input));
         Arc::clone(entry.or_insert_with_key(|(node, input)| {
-            let mut step = node.step(model, input);
-            intern(&mut contents.coordinators, &mut step.node);
-            step.sent.iter_mut().for_each(|sent| intern(&mut contents.messages, sent));
+            let mut step = node.step(self.model, input);
+            intern(&mut tables.coordinators, &mut step.node);
+            step.sent.iter_mut().for_each(|sent| intern(&mut tables.messages, sent));
             step.into()
         }))
     }
 
     pub(crate) fn account_step(
-        &self,
-        model: &TransferModel,
+        &mut self,
         node: HashedArc<AccountNode>,
         input: ParticipantInput,
     ) -> Arc<AccountStep> {
-        let Some(contents) = &self.0 else { return node.step(model.rules, &input).into() };
-        let contents = &mut *contents.lock().unwrap_or_else(PoisonError::into_inner);
-        let entry = contents.account_steps.entry((node, input));
+        let Some(tables) = &mut self.tables else {
+            return node.step(self.model.rules, &input).into();
+        };
+        let entry = tables.account_steps.entry((node, input));
         Arc::clone(entry.or_insert_with_key(|(node, input)| {
-            let mut step = node.step(model.rules, input);
-            intern(&mut contents.accounts, &mut step.node);
-            step.sent.iter_mut().for_each(|sent| intern(&mut contents.messages, sent));
+            let mut step = node.step(self.model.rules, input);
+            intern(&mut tables.accounts, &mut step.node);
+            step.sent.iter_mut().for_each(|sent| intern(&mut tables.messages, sent));
             step.into()
         }))
     }
-}
-
-impl PartialEq for Tables {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl Eq for Tables {}
-
-impl Hash for Tables {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
 impl fmt::Debug for Tables {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
+use std::sync::Mutex;
 
 use model_checker::{Explorer, Model, Property};
 use stateright::{Checker, Model as _};
@@ -15,7 +16,7 @@ const CROSS_CHECK_STATES_MAX: usize = 50_000;
 /// Explores every state. Returns the violated or witnessed properties and the number of states.
 pub fn explore<M>(model: M) -> (BTreeSet<M::Property>, usize)
 where
-    M: Model + Copy + Send + Sync + 'static,
+    M: Model<Tables: Send> + Copy + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Property: Debug + Ord + Send + Sync,
@@ -23,20 +24,27 @@ where
     let (found, n_states) = Explorer::new(model).exhaust();
     let explored = (found.into_iter().collect(), n_states);
     if n_states <= CROSS_CHECK_STATES_MAX {
-        assert_eq!(explored, explore_with_stateright(model, model.start()), "stateright disagrees");
+        assert_eq!(
+            explored,
+            explore_with_stateright(model, Some(Mutex::default())),
+            "stateright disagrees"
+        );
     }
     explored
 }
 
-/// The same from `start`, with stateright alone.
-pub fn explore_with_stateright<M>(model: M, start: M::State) -> (BTreeSet<M::Property>, usize)
+/// The same with stateright.
+pub fn explore_with_stateright<M>(
+    model: M,
+    tables: Option<Mutex<M::Tables>>,
+) -> (BTreeSet<M::Property>, usize)
 where
-    M: Model + Send + Sync + 'static,
+    M: Model<Tables: Send> + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Property: Ord + Send + Sync,
 {
-    let adapter = StaterightAdapter { model, start, properties: M::Property::ALL.to_vec() };
+    let adapter = StaterightAdapter { model, tables, properties: M::Property::ALL.to_vec() };
     let checker = adapter.checker().threads(2).spawn_bfs().join();
     let found = checker.discoveries().into_keys();
     let from_label =
@@ -50,12 +58,13 @@ where
 /// the first. Uses one thread, because only then is the first path the shortest.
 pub fn shortest_counterexample<M>(model: M, property: M::Property) -> Option<Vec<String>>
 where
-    M: Model + Send + Sync + 'static,
+    M: Model<Tables: Send> + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
     M::Property: Send + Sync,
 {
-    let adapter = StaterightAdapter { start: model.start(), model, properties: vec![property] };
+    let adapter =
+        StaterightAdapter { model, tables: Some(Mutex::default()), properties: vec![property] };
     let checker = adapter.checker().threads(1).spawn_bfs().join();
     let path = checker.discovery(property.label())?;
     Some(path.into_actions().iter().map(ToString::to_string).collect())

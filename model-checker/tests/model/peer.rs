@@ -1,13 +1,15 @@
 //! Runs a model on stateright, for the cross-checks and the benchmark.
 
 use std::fmt::Debug;
+use std::sync::Mutex;
 
 use model_checker::{Model, Property};
 
 /// Adapts a model, and the properties to check, to stateright.
 pub struct StaterightAdapter<M: Model> {
     pub model: M,
-    pub start: M::State,
+    /// Without them, every step runs its state machine.
+    pub tables: Option<Mutex<M::Tables>>,
     pub properties: Vec<M::Property>,
 }
 
@@ -21,7 +23,7 @@ where
     type Action = M::Action;
 
     fn init_states(&self) -> Vec<M::State> {
-        vec![self.start.clone()]
+        vec![self.model.start()]
     }
 
     fn actions(&self, state: &M::State, actions: &mut Vec<M::Action>) {
@@ -29,7 +31,12 @@ where
     }
 
     fn next_state(&self, last: &M::State, action: M::Action) -> Option<M::State> {
-        self.model.next(last, &action)
+        match &self.tables {
+            Some(tables) => {
+                self.model.next_with(&mut tables.lock().expect("no step panics"), last, &action)
+            }
+            None => self.model.next(last, &action),
+        }
     }
 
     fn properties(&self) -> Vec<stateright::Property<Self>> {

@@ -364,7 +364,7 @@ fn reusing_the_results_of_steps_changes_no_state() {
     ] {
         let model = TransferModel { rules, extra_request, bounds, ..TransferModel::default() };
         let (found, n_states) = Explorer::new(model).exhaust();
-        let plain = explore_with_stateright(model, model.start_without_tables());
+        let plain = explore_with_stateright(model, None);
         assert_eq!((found.into_iter().collect(), n_states), plain, "{model:?}");
     }
 }

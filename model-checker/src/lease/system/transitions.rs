@@ -16,6 +16,7 @@ impl Model for LeaseStateSpace {
     type State = LeaseState;
     type Action = Action;
     type Property = LeaseProperty;
+    type Tables = ();
 
     fn start(&self) -> LeaseState {
         LeaseState {
