@@ -19,7 +19,7 @@
 //!
 //! 1. [`Model`], which is what a file declares, and [`Value`].
 //! 2. [`calls`], the one table of the requests that a function can make.
-//! 3. [`Process::run`], the only place that decides a client's next request.
+//! 3. [`Process::run`], which runs a function up to its next request.
 //! 4. [`compile()`], whose submodules go from the file's top level down to its expressions.
 //! 5. [`Lookahead`], which finds the moments at which the clock changes what a function does.
 //!
@@ -35,6 +35,7 @@ mod error;
 mod formula;
 mod lookahead;
 mod model;
+pub mod opaque;
 mod operators;
 mod process;
 mod program;

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::calls::Call;
 use crate::operators::{self, expected};
 use crate::program::Instruction;
-use crate::{Error, Exit, ExitKind, FunctionId, Program, Span, Value};
+use crate::{Error, Exit, ExitKind, FunctionId, Program, Span, Value, opaque};
 
 /// The most instructions between two requests.
 const INSTRUCTIONS_MAX: usize = 100_000;
@@ -173,6 +173,9 @@ impl Process {
             let stop = if self.has_thrown { Stop::Threw(result) } else { Stop::Returned(result) };
             return Ok(Some(stop));
         };
+        if opaque::reveals(instruction, &self.stack) {
+            return Err(Error { span: *span, message: opaque::REVEALED.to_owned() });
+        }
         self.frame().next += 1;
         let stop = self.execute(program, (instruction, *span), host);
         let stop = stop.map_err(|message| Error { span: *span, message })?;

@@ -118,6 +118,11 @@ impl Program {
             .any(|(it, _)| matches!(it, Instruction::Push(Value::String(own)) if **own == *text))
     }
 
+    /// Whether a function reads a field with this name.
+    pub fn reads_field(&self, name: &str) -> bool {
+        self.instructions().any(|(it, _)| matches!(it, Instruction::Field(own) if **own == *name))
+    }
+
     /// A function's name. It is empty for a function that is passed to a call.
     pub fn name_of(&self, function: FunctionId) -> &str {
         &self.functions[function].name

@@ -21,6 +21,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use function::opaque::{RANDOM_DIGITS, RANDOM_PREFIX};
 use function::{ExitKind, Host, Passage, Process, START_MS, Span, Stop, Value};
 use protocol::hash::fnv1a_32;
 use protocol::ids::{Label, Name};
@@ -59,6 +60,8 @@ pub struct JobRun {
     entry: Option<Arc<Entry>>,
     /// How many calls the steps have begun.
     n_calls: u32,
+    /// Whether its random IDs are [opaque](function::opaque).
+    pub(crate) hides_ids: bool,
     /// How often the job has started over.
     pub(crate) n_retries: u32,
     /// The random IDs that this attempt has made.
@@ -133,6 +136,7 @@ pub struct Turn {
 /// The host of one stretch of a client's code.
 struct Tracer<'a> {
     interpreter: Interpreter<'a>,
+    hides_ids: bool,
     n_calls: u32,
     n_retries: u32,
     n_ids: u32,
@@ -185,8 +189,18 @@ impl JobRun {
 
     /// Forgets all but the call.
     fn reset(&mut self, stage: Stage, n_retries: u32) {
-        let (entry, n_calls) = (self.entry.take(), self.n_calls);
-        *self = Self { stage, entry, n_calls, n_retries, ..Self::default() };
+        let (entry, n_calls, hides_ids) = (self.entry.take(), self.n_calls, self.hides_ids);
+        *self = Self { stage, entry, n_calls, hides_ids, n_retries, ..Self::default() };
+    }
+
+    /// Takes the process after a renaming of every opaque ID, which frees the names that the job has made.
+    pub(crate) fn take_renamed(&mut self, process: Option<Process>) {
+        if let Some(process) = process {
+            self.stage = Stage::Working(process);
+        }
+        if self.hides_ids {
+            (self.n_retries, self.n_ids) = (0, 0);
+        }
     }
 }
 
@@ -201,6 +215,12 @@ impl<'a> Interpreter<'a> {
     /// Whether the function runs again after an uncaught error or a crash.
     pub fn retries(self) -> bool {
         self.declared.retries
+    }
+
+    /// Whether the two clients differ only in their names.
+    pub(crate) fn runs_as(self, other: Self) -> bool {
+        let call = |it: Self| (it.declared.function, it.declared.retries);
+        call(self) == call(other)
     }
 
     /// What the client does next. This is the only place that decides it.
@@ -369,7 +389,8 @@ impl<'a> Interpreter<'a> {
     fn tracer(self, run: &JobRun, n_ids: u32) -> Tracer<'a> {
         let (condition, exit, repeated, passed) = Default::default();
         let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed };
-        Tracer { interpreter: self, n_calls: run.n_calls, n_retries: run.n_retries, n_ids, turn }
+        let JobRun { hides_ids, n_calls, n_retries, .. } = *run;
+        Tracer { interpreter: self, hides_ids, n_calls, n_retries, n_ids, turn }
     }
 
     /// The innermost code that the user has written, on the way to a process's next step.
@@ -410,7 +431,11 @@ impl Host for Tracer<'_> {
         let call = if self.n_calls == 0 { String::new() } else { format!(" in {}", self.n_calls) };
         let text = format!("{} {}{later}{call}", self.n_retries, self.interpreter.client);
         self.n_ids += 1;
-        Some(format!("r{:06x}", fnv1a_32(text.into_bytes()) >> 8).into())
+        let hash = fnv1a_32(text.into_bytes()) >> 8;
+        // A renaming hands out the lowest numbers.
+        let (prefix, hash) =
+            if self.hides_ids { (RANDOM_PREFIX, hash | 1 << 23) } else { ("r", hash) };
+        Some(format!("{prefix}{hash:0RANDOM_DIGITS$x}").into())
     }
 
     fn observe(&mut self, span: Span, passage: Passage) {

@@ -17,24 +17,29 @@
 //!
 //! It runs the same interpreter, clients and simulated objects as the [runner](crate::runner). Each
 //! state of a client or an object is stored once, with the transitions that were tried on it, so a
-//! state of the whole system is only a few numbers.
+//! state of the whole system is only a few numbers. States that differ only in the names of clients or of
+//! IDs are stored as one.
 //!
 //! The search finishes all runs without a fault, then all runs with one, and so on, each breadth first.
-//! A failing run therefore has the fewest faults, and among those the fewest moves. A client that
-//! keeps starting over can make the states endless, so a run that reaches the bound on attempts goes
-//! on in one order only, without faults.
+//! A failing run therefore has the fewest faults. A client that keeps starting over can make the states
+//! endless, so a run that reaches the bound on attempts goes on in one order only, without faults. Unless
+//! it fails in that part, a failing run also has the fewest moves.
 //!
 //! Invariant: it says that the rules hold only after it has visited every state within its bounds,
 //! brought every run to an end, and tested every rule.
 
+mod canonical;
 mod clients;
 mod coverage;
 mod fair_run;
 mod moves;
+mod names;
 mod network;
 mod objects;
 mod progress;
+mod replay;
 mod setup;
+mod size;
 mod story;
 mod system;
 #[cfg(test)]
@@ -49,9 +54,12 @@ pub use crate::job::Mishap;
 use coverage::Coverage;
 use fair_run::{Ending, FairRun, IdleExits, Survey};
 pub use moves::Move;
+use names::{IDENTITY, Permutation};
 use objects::id;
 pub use progress::{Caveat, Progress, Request, Status};
-use system::{State, System};
+use replay::Replay;
+pub use size::{BYTES_MAX, Growth};
+use system::{Reductions, State, System};
 
 /// The most faults in one run, unless the caller sets another limit.
 pub const FAULTS_MAX: u8 = 3;
@@ -65,16 +73,17 @@ pub const ATTEMPTS_MAX: u8 = 5;
 pub const TURNS_MAX: usize = 200;
 /// Once the rules can no longer hold, a fair run only looks for a broken one, and so ends sooner.
 const TURNS_AFTER_TROUBLE: usize = 8;
-/// The search stops at this many states, which take about 200 MB.
-pub const STATES_MAX: usize = 2_000_000;
-/// A state of one client or one object takes as much memory as this many states of the system.
-const PART_WEIGHT: usize = 30;
+/// Once a fair run has failed, the search visits this many more states with as many faults, in case a
+/// shorter run breaks a rule.
+const STATES_AFTER_FAILURE: usize = 5_000;
 
 /// How a state was first reached.
 #[derive(Clone, Copy, Default)]
 struct Origin {
     parent: u32,
     last: Option<Move>,
+    /// How the clients have changed places after that move.
+    order: Permutation,
     n_moves: u16,
     n_faults: u8,
     /// How often each client has started over, and then how often any has for a loop.
@@ -84,22 +93,37 @@ struct Origin {
     has_fair_run: bool,
 }
 
+impl Origin {
+    fn permuted(self, order: Permutation) -> Self {
+        let mut after = Self { order, ..self };
+        for (old, new) in order.into_iter().map(usize::from).enumerate() {
+            (after.n_retries[new], after.n_loops[new]) = (self.n_retries[old], self.n_loops[old]);
+        }
+        after
+    }
+}
+
 /// A bad ending of the fair run from a stored state.
 #[derive(Clone, Copy)]
 struct Trouble {
     ending: Ending,
     state: usize,
+    /// How many states the search had then.
+    n_states: usize,
 }
 
 /// A search in progress.
 pub struct Search<'a> {
     system: System<'a>,
+    variant: String,
+    /// Why the search has started over with real IDs, if it has.
+    revealed: Option<String>,
     faults_max: u8,
     /// The retries that a run without faults needs for its loops. They come before any others.
     n_iterations: u8,
     /// The iterations within one attempt of such a run. Each further one counts as a retry.
     loops_max: u8,
-    states_max: usize,
+    bytes_max: usize,
     /// In the order of their faults, and then of their moves. A state is stored again, with the next
     /// number, only if a run reaches it with more attempts left for some client.
     states: IndexSet<(State, u32), FxBuildHasher>,
@@ -132,7 +156,22 @@ impl<'a> Search<'a> {
 
     /// Like [`Self::new`], but every run starts with these moves, which count as no fault.
     pub fn after(script: &'a Script, variant: &str, opening: &[Move]) -> Result<Self, String> {
-        let mut system = setup::system(script, variant)?;
+        Self::start(script, variant, opening, Reductions::ALL).or_else(|problem| {
+            let reductions = Reductions { renames_ids: false, ..Reductions::ALL };
+            Ok(Self {
+                revealed: Some(problem),
+                ..Self::start(script, variant, opening, reductions)?
+            })
+        })
+    }
+
+    fn start(
+        script: &'a Script,
+        variant: &str,
+        opening: &[Move],
+        reductions: Reductions,
+    ) -> Result<Self, String> {
+        let mut system = setup::system(script, variant, reductions)?;
         let Survey { idle_exits, n_iterations, loops_max } = fair_run::survey(&mut system)?;
         let mut state = system.first;
         for next in opening {
@@ -140,10 +179,12 @@ impl<'a> Search<'a> {
         }
         let mut search = Self {
             system,
+            variant: variant.to_owned(),
+            revealed: None,
             faults_max: FAULTS_MAX,
             n_iterations: n_iterations.try_into().unwrap_or(u8::MAX),
             loops_max: loops_max.try_into().unwrap_or(u8::MAX),
-            states_max: STATES_MAX,
+            bytes_max: BYTES_MAX,
             states: IndexSet::default(),
             origins: Vec::new(),
             opening: opening.to_vec(),
@@ -158,6 +199,10 @@ impl<'a> Search<'a> {
             result: None,
         };
         search.visit(state, Origin::default(), true)?;
+        // A function that can never finish has too many states to find that out at the bound.
+        if search.result.is_none() && !state.must_wait {
+            search.finish(0)?;
+        }
         Ok(search)
     }
 
@@ -180,20 +225,38 @@ impl<'a> Search<'a> {
             if self.result.is_some() {
                 break;
             }
-            self.step()?;
+            match self.step() {
+                Err(problem) if self.system.hides_ids => self.reveal_ids(problem)?,
+                result => result?,
+            }
         }
         Ok(self.result.clone().unwrap_or_else(|| self.progress(Status::Searching)))
     }
 
+    /// Starts over with real IDs. If the `problem` has another cause, the search will meet it again.
+    fn reveal_ids(&mut self, problem: String) -> Result<(), String> {
+        let reductions = Reductions { renames_ids: false, ..self.system.reductions };
+        let search = Self::start(self.system.script, &self.variant, &self.opening, reductions)?;
+        *self = Self {
+            revealed: Some(problem),
+            faults_max: self.faults_max,
+            bytes_max: self.bytes_max,
+            ..search
+        };
+        Ok(())
+    }
+
     fn step(&mut self) -> Result<(), String> {
-        if self.states.len() + PART_WEIGHT * self.system.n_parts() >= self.states_max {
+        let failure =
+            self.trouble.filter(|it| matches!(it.ending, Ending::Broken(_) | Ending::Stuck(_)));
+        if self.system.bytes(self.states.len()) >= self.bytes_max
+            || failure.is_some_and(|it| self.states.len() >= it.n_states + STATES_AFTER_FAILURE)
+        {
             return self.conclude(false);
         }
         let depth = |index: usize| self.origins[index].n_moves;
         let free = (self.next < self.states.len()).then(|| depth(self.next));
         let faulty = (self.next_faulty < self.layer_start).then(|| depth(self.next_faulty));
-        // A fair run is not the shortest, so the rule that it breaks waits for the end of its layer.
-        let is_broken = self.trouble.is_some_and(|it| matches!(it.ending, Ending::Broken(_)));
         // Of two runs that are equally long, the one whose fault strikes later is the plainer story.
         if faulty.is_some() && (free.is_none() || faulty <= free) {
             self.next_faulty += 1;
@@ -201,7 +264,7 @@ impl<'a> Search<'a> {
         } else if free.is_some() {
             self.next += 1;
             self.expand(self.next - 1, false)
-        } else if self.n_faults < self.faults_max && !is_broken {
+        } else if self.n_faults < self.faults_max && failure.is_none() {
             (self.n_faults, self.layer_start) = (self.n_faults + 1, self.states.len());
             Ok(())
         } else {
@@ -215,7 +278,7 @@ impl<'a> Search<'a> {
         let moves = match is_faulty {
             _ if is_at_bound => Vec::new(),
             true => self.system.faults(&state),
-            false => self.system.moves(&state, origin.last),
+            false => self.system.moves(&state, origin.last.map(|it| it.permuted(origin.order))),
         };
         let mut can_go_on = is_faulty || state.must_wait || self.system.is_over(&state);
         for last in moves {
@@ -226,6 +289,7 @@ impl<'a> Search<'a> {
             let mut next = Origin {
                 parent: id(index),
                 last: Some(last),
+                order: IDENTITY,
                 n_moves: origin.n_moves + 1,
                 n_faults: self.n_faults,
                 n_retries: origin.n_retries,
@@ -266,6 +330,11 @@ impl<'a> Search<'a> {
 
     /// Stores a state unless it is known, and ends the search if it breaks a rule. Returns its index.
     fn visit(&mut self, state: State, origin: Origin, may_break: bool) -> Result<usize, String> {
+        let order = self.system.order_clients(&state, &origin.n_retries)?;
+        let (state, origin) = match self.system.rename(&state, order)? {
+            Some((renamed, _)) => (renamed, origin.permuted(order)),
+            None => (state, Origin { order: IDENTITY, ..origin }),
+        };
         let mut number = 0;
         while let (index, false) = self.states.insert_full((state, number)) {
             let used = |it: Origin| it.n_retries.into_iter().chain(it.n_loops);
@@ -279,7 +348,7 @@ impl<'a> Search<'a> {
         if (may_break || is_over)
             && let Some(rule) = self.coverage.judge(&self.system, &state, is_over)?
         {
-            self.fail(Ending::Broken(rule), self.path(index), self.n_faults)?;
+            self.fail(Ending::Broken(rule), (index, &[]), self.n_faults)?;
         }
         Ok(index)
     }
@@ -290,7 +359,7 @@ impl<'a> Search<'a> {
             let turns_max = if self.trouble.is_some() { TURNS_AFTER_TROUBLE } else { TURNS_MAX };
             let ending = self.fair_run(index, turns_max)?.ending;
             if ending.severity() > self.trouble.map_or(0, |worst| worst.ending.severity()) {
-                self.trouble = Some(Trouble { ending, state: index });
+                self.trouble = Some(Trouble { ending, state: index, n_states: self.states.len() });
             }
         }
         Ok(())
@@ -309,13 +378,20 @@ impl<'a> Search<'a> {
                 caveats.insert(0, Caveat::NeverEnds(self.system.name(client).to_owned()));
             }
             Some(trouble) => {
-                let moves = self.shortest_run(trouble)?;
-                return self.fail(trouble.ending, moves, self.origins[trouble.state].n_faults);
+                let (index, rest) = self.shortest_run(trouble)?;
+                return self.fail(
+                    trouble.ending,
+                    (index, &rest),
+                    self.origins[trouble.state].n_faults,
+                );
             }
             None => {}
         }
         self.result = Some(match caveats.iter().any(Caveat::is_inconclusive) {
-            _ if !is_complete => self.progress(Status::Incomplete),
+            _ if !is_complete => Progress {
+                growth: Some(self.system.growth(self.revealed.as_deref())),
+                ..self.progress(Status::Incomplete)
+            },
             true => Progress { caveats, ..self.progress(Status::Inconclusive) },
             false => Progress { caveats, ..self.progress(Status::Holds) },
         });
@@ -323,15 +399,16 @@ impl<'a> Search<'a> {
     }
 
     /// The run to a trouble's state has attempts that only reach the bound. This leaves it at the
-    /// first state after its last fault from which the fair run ends in the same way.
-    fn shortest_run(&mut self, trouble: Trouble) -> Result<Vec<Move>, String> {
+    /// first state after its last fault from which the fair run ends in the same way. Returns that state,
+    /// and the fair run's moves.
+    fn shortest_run(&mut self, trouble: Trouble) -> Result<(usize, Vec<Move>), String> {
         let origins = self.ancestors(trouble.state);
         let is_fault = |index: &usize| self.origins[*index].last.is_none_or(Move::is_fault);
         let first = origins.iter().rposition(is_fault).unwrap_or(0);
         for &index in &origins[first..] {
             let run = self.fair_run(index, TURNS_MAX)?;
             if run.ending == trouble.ending {
-                return Ok([self.path(index), run.moves].concat());
+                return Ok((index, run.moves));
             }
         }
         Err("the failing run can't be repeated".to_owned())
@@ -345,28 +422,39 @@ impl<'a> Search<'a> {
         all
     }
 
-    fn path(&self, index: usize) -> Vec<Move> {
-        let moves = self.ancestors(index).into_iter().filter_map(|it| self.origins[it].last);
-        self.opening.iter().copied().chain(moves).collect()
-    }
-
-    fn fail(&mut self, ending: Ending, moves: Vec<Move>, n_faults: u8) -> Result<(), String> {
+    /// The failing run leads to the stored state at `index`, and goes on with the `rest`.
+    fn fail(
+        &mut self,
+        ending: Ending,
+        (index, rest): (usize, &[Move]),
+        n_faults: u8,
+    ) -> Result<(), String> {
+        let origins = Vec::from_iter(self.ancestors(index).into_iter().map(|it| self.origins[it]));
+        let mut real = setup::system(self.system.script, &self.variant, Reductions::NONE)?;
+        let mut replay = Replay::new(&mut self.system, &mut real);
+        self.opening.iter().try_for_each(|next| replay.play(*next))?;
+        for Origin { last, order, .. } in origins {
+            last.into_iter().try_for_each(|next| replay.play(next))?;
+            replay.rename(order)?;
+        }
+        rest.iter().try_for_each(|next| replay.play(*next))?;
+        let Replay { clients, moves, .. } = replay;
         let (status, subject) = match ending {
-            Ending::Broken(rule) => (Status::Broken, self.system.rules[rule].title.clone()),
-            Ending::Stuck(client) => (Status::Stuck, self.system.name(client).to_owned()),
+            Ending::Broken(rule) => (Status::Broken, real.rules[rule].title.clone()),
+            Ending::Stuck(client) => (Status::Stuck, real.name(clients[client].into()).to_owned()),
             Ending::Done | Ending::Endless(_) => return Ok(()),
         };
-        let steps = story::steps(&mut self.system, &moves)?;
+        let steps = story::steps(&mut real, &moves)?;
         self.failure = moves;
         self.result = Some(Progress { subject, steps, n_faults, ..self.progress(status) });
         Ok(())
     }
 
     fn progress(&self, status: Status) -> Progress {
-        let (subject, steps, caveats) = Default::default();
+        let (subject, steps, caveats, growth) = Default::default();
         let (n_states, n_faults, n_iterations) =
             (self.states.len(), self.n_faults, self.n_iterations);
-        Progress { status, n_states, n_faults, n_iterations, subject, steps, caveats }
+        Progress { status, n_states, n_faults, n_iterations, subject, steps, caveats, growth }
     }
 }
 

@@ -160,7 +160,7 @@ pub(crate) fn sandbox() -> String {
         ("Faults in one run of a search", count(script::search::FAULTS_MAX)),
         ("Attempts per client in a search", count(script::search::ATTEMPTS_MAX)),
         ("Turns to finish a longer run in a search", count(script::search::TURNS_MAX as u64)),
-        ("States in a search", count(script::search::STATES_MAX as u64)),
+        ("Memory at which a search stops, in bytes", count(script::search::BYTES_MAX as u64)),
         (
             "Memory at which the model checker stops, in bytes",
             count(constant("model-checker/src/report.rs", "MEMORY_BYTES_MAX")),

@@ -6,7 +6,7 @@
 //! Invariant: an attempt knows nothing that an earlier one has learned.
 
 use function::SiteKind;
-use protocol::ids::{FencingToken, Name};
+use protocol::ids::{FencingToken, Label, Name};
 use protocol::object::Reply;
 use protocol::provider::Settlement;
 use protocol::trace::{Iteration, JobInput, JobState, JobTurn, TraceKind};
@@ -27,6 +27,15 @@ impl Client {
     /// The client's place in its job.
     pub fn job(&self) -> &JobRun {
         &self.job
+    }
+
+    pub(crate) fn job_mut(&mut self) -> &mut JobRun {
+        &mut self.job
+    }
+
+    /// A client that knows what this one does, under another name.
+    pub(crate) fn under_name(&self, name: &Label) -> Self {
+        Self { name: name.clone(), ..self.clone() }
     }
 
     pub(crate) fn job_memory(&self) -> JobMemory {

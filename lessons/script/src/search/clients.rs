@@ -1,6 +1,6 @@
 //! Each state that a client has reached, with its next request and what each response did to it.
 
-use function::Span;
+use function::{Process, Span};
 use indexmap::IndexMap;
 use protocol::provider::Settlement;
 use protocol::sim::Answer;
@@ -106,6 +106,21 @@ impl<'a> Clients<'a> {
 
     pub(super) fn get(&self, state: Id) -> &Client {
         &self.states[state as usize]
+    }
+
+    pub(super) fn n_transitions(&self) -> usize {
+        self.requests.len() + self.transitions.len()
+    }
+
+    pub(super) fn position(&self, state: Id) -> usize {
+        self.with_position(state).0
+    }
+
+    /// The state in which the client at `position` knows what `state` does, and runs this renamed process.
+    pub(super) fn moved(&mut self, state: Id, position: usize, process: Option<Process>) -> Id {
+        let mut client = self.get(state).under_name(self.interpreters[position].client);
+        client.job_mut().take_renamed(process);
+        self.add(position, client)
     }
 
     fn with_position(&self, state: Id) -> (usize, &Client) {

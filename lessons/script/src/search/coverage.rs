@@ -1,5 +1,6 @@
 //! Judges states by the rules, and records which rules and lines the runs have exercised.
 
+use function::opaque::{REVEALED, is_draft};
 use function::{Site, SiteKind};
 use protocol::invariant::{Field, StatedRule};
 use rustc_hash::FxHashMap;
@@ -97,6 +98,9 @@ impl Coverage {
             let holds = match rule.code {
                 _ if rule.is_at_end && !is_over => None,
                 Some(_) => system.code.check(&rule.title, &values)?,
+                None if rule.fields().iter().any(|it| is_draft(number(it))) => {
+                    return Err(REVEALED.to_owned());
+                }
                 None => rule.applies(number).then(|| rule.holds(number)),
             };
             findings.applies |= u32::from(holds.is_some()) << position;
@@ -135,7 +139,12 @@ impl Coverage {
                 all.insert(0, Caveat::RuleNeverChanged(rule.title.clone()));
             }
         }
-        let idle = (0..system.n_clients()).filter(|client| self.ends_idle[*client]);
+        let clients = 0..system.n_clients();
+        let idle = clients.clone().filter(|client| {
+            clients
+                .clone()
+                .any(|it| self.ends_idle[it] && system.renamer.are_interchangeable(it, *client))
+        });
         all.extend(idle.map(|client| Caveat::EndsIdle(system.name(client).to_owned())));
         all.sort_by_key(|caveat| !caveat.is_inconclusive());
         all

@@ -2,6 +2,7 @@
 
 use protocol::provider::Settlement;
 
+use super::names::Permutation;
 use super::system::{State, System};
 use crate::JobFault;
 use crate::job::Mishap;
@@ -45,6 +46,21 @@ pub enum Move {
 }
 
 impl Move {
+    /// The same move, after its clients have changed places. The position of a request or a watchdog stays.
+    pub(super) fn permuted(self, clients: Permutation) -> Self {
+        let new = |client: u8| clients[usize::from(client)];
+        match self {
+            Self::Run(client, mishap) => Self::Run(new(client), mishap),
+            Self::SlowPayment(client, settlement) => Self::SlowPayment(new(client), settlement),
+            Self::Crash(client) => Self::Crash(new(client)),
+            Self::CrashAtEnd(client) => Self::CrashAtEnd(new(client)),
+            Self::Pause(spared) => Self::Pause(
+                clients.iter().zip(0..).map(|(new, old)| (spared >> old & 1) << new).sum(),
+            ),
+            other => other,
+        }
+    }
+
     /// Whether a run without faults could not have this move, or the pause before it.
     pub(super) fn is_fault(self) -> bool {
         !matches!(self, Self::Run(_, None) | Self::Deliver(_) | Self::Wait | Self::Restart(_))

@@ -16,6 +16,10 @@ impl Network {
         Self(IndexSet::from_iter([Vec::new()]))
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
+    }
+
     pub(super) fn held(&self, set: Id) -> &[Id] {
         &self.0[set as usize]
     }

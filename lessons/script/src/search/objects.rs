@@ -1,11 +1,14 @@
 //! Each state that an object has reached, and what a request or the clock did to it.
 
+use function::opaque::{DRAFT_BASE, RANDOM_PREFIX, REVEALED, comparison_reveals, is_draft};
 use indexmap::{IndexMap, IndexSet};
 use protocol::control::{Control, Crash, HoldTime, can_hold};
-use protocol::fence::Column;
+use protocol::fence::{Change, Column, Filter, WRITES_MAX};
 use protocol::host::Envelope;
-use protocol::ids::{Name, NodeId};
+use protocol::ids::{Label, Name, NodeId};
+use protocol::invariant::Comparison;
 use protocol::object::{Reply, Request};
+use protocol::provider::{ConfirmDraft, Draft, ProviderReply, RetrieveDraft};
 use protocol::sim::{Answer, World};
 use protocol::trace::field::stored_column;
 use protocol::trace::{Code, CrashPoint, ObjectRecord, Storage};
@@ -19,7 +22,7 @@ pub(super) type Id = u32;
 
 /// One state of one object.
 pub(super) struct Object {
-    node: usize,
+    pub(super) node: usize,
     world: World,
     pub(super) record: Option<ObjectRecord>,
 }
@@ -35,11 +38,17 @@ enum Input {
 
 pub(super) struct Objects<'a> {
     pub(super) nodes: &'a [NodeId],
+    /// Whether requests and responses have [opaque](function::opaque) IDs for drafts.
+    pub(super) hides_drafts: bool,
     states: IndexMap<String, Object, FxBuildHasher>,
     /// Each with the position of its object.
     requests: IndexSet<(usize, Request), FxBuildHasher>,
     replies: IndexSet<Reply, FxBuildHasher>,
     transitions: FxHashMap<(Id, Input), (Id, Option<Id>)>,
+    /// The code of each response.
+    codes: Vec<Code>,
+    /// The length of all states' texts, which their memory grows with.
+    pub(super) text_bytes: usize,
 }
 
 pub(super) fn id(position: usize) -> Id {
@@ -49,6 +58,42 @@ pub(super) fn id(position: usize) -> Id {
 impl Object {
     pub(super) fn value(&self, field: &str) -> Option<Column> {
         stored_column(self.record.as_ref()?, field)
+    }
+
+    pub(super) fn drafts(&self) -> &[Draft] {
+        if let Some(ObjectRecord::Provider(record)) = &self.record { &record.drafts } else { &[] }
+    }
+
+    /// Whether the result of a request would depend on the value of an opaque ID.
+    fn is_revealed_by(&self, request: &Request) -> bool {
+        let stored = |column: &Label| self.value(column.as_str()).unwrap_or(Column::Null);
+        let reveals = |Filter { column, comparison, value }: &Filter| {
+            let is_equality = matches!(comparison, Comparison::Equal | Comparison::Unequal);
+            match (stored(column), value) {
+                (Column::Number(own), Column::Number(other)) => {
+                    comparison_reveals(own, *other, is_equality)
+                }
+                (Column::Text(own), Column::Text(other)) => {
+                    !is_equality && (own.contains(RANDOM_PREFIX) || other.contains(RANDOM_PREFIX))
+                }
+                _ => false,
+            }
+        };
+        match request {
+            Request::Modify(modify) => {
+                modify.filters.iter().any(reveals)
+                    || matches!(&modify.change, Change::Add(amounts)
+                        if amounts.keys().any(|column| is_draft(stored(column).number())))
+            }
+            // A retry is compared with the first write under its key, which a full record may have archived.
+            Request::Write(write) if let Some(ObjectRecord::Resource(record)) = &self.record => {
+                let mut firsts =
+                    record.writes.iter().filter(|it| Some(&it.write_id) == write.write_id.as_ref());
+                firsts.any(|first| comparison_reveals(first.value, write.value.get(), true))
+                    || record.writes.len() >= WRITES_MAX && is_draft(write.value.get())
+            }
+            _ => false,
+        }
     }
 
     /// When its next payment succeeds or fails.
@@ -87,9 +132,9 @@ impl Object {
 }
 
 impl<'a> Objects<'a> {
-    pub(super) fn new(nodes: &'a [NodeId]) -> Self {
-        let (states, requests, replies, transitions) = Default::default();
-        Self { nodes, states, requests, replies, transitions }
+    pub(super) fn new(nodes: &'a [NodeId], hides_drafts: bool) -> Self {
+        let (states, requests, replies, transitions, codes, text_bytes) = Default::default();
+        Self { nodes, hides_drafts, states, requests, replies, transitions, codes, text_bytes }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -105,12 +150,31 @@ impl<'a> Objects<'a> {
         let name = &self.nodes[node];
         let entry = self.states.entry(world.stored_state(name));
         let position = entry.index();
-        entry.or_insert_with(|| Object {
-            node,
-            world: world.copy_of(name),
-            record: world.record(name),
+        entry.or_insert_with_key(|text| {
+            self.text_bytes += text.len();
+            Object { node, world: world.copy_of(name), record: world.record(name) }
         });
         id(position)
+    }
+
+    pub(super) fn n_transitions(&self) -> usize {
+        self.transitions.len()
+    }
+
+    pub(super) fn storage(&self, state: Id) -> serde_json::Value {
+        self.get(state).world.storage(&self.nodes[self.get(state).node])
+    }
+
+    /// The state in which the object has this storage instead.
+    pub(super) fn with_storage(
+        &mut self,
+        state: Id,
+        storage: serde_json::Value,
+    ) -> Result<Id, String> {
+        let Object { node, world, .. } = self.get(state);
+        let (position, mut world) = (*node, world.copy_of(&self.nodes[*node]));
+        world.set_storage(&self.nodes[position], storage).map_err(|error| error.to_string())?;
+        Ok(self.add(position, &world))
     }
 
     pub(super) fn add_request(&mut self, to: &NodeId, request: Request) -> Result<Id, String> {
@@ -138,15 +202,20 @@ impl<'a> Objects<'a> {
     /// what never goes back outside a lock service: versions, high-water marks, a store's idempotency
     /// keys and confirmed drafts.
     pub(super) fn is_spent(&mut self, state: Id, request: Id) -> Result<bool, String> {
+        // Nothing could ever mention such a draft.
+        if self.hides_drafts && matches!(self.request(request).1, Request::CreateDraft(_)) {
+            return Ok(true);
+        }
         let (after, Some(reply)) = self.handle(state, request)? else { return Ok(false) };
-        let is_final = match (&self.request(request).1, self.reply(reply)) {
-            (Request::Select(_) | Request::RetrieveDraft(_), _) => true,
-            (Request::Read(_) | Request::CountEffects(_), reply) => reply.code().is_success(),
-            (Request::Modify(_), reply) => reply.code() == Code::Fenced,
-            (Request::Write(_) | Request::Claim(_) | Request::Apply(_), reply) => {
-                matches!(reply.code(), Code::Changed | Code::Fenced | Code::Duplicate)
+        let code = &self.codes[reply as usize];
+        let is_final = match self.request(request).1 {
+            Request::Select(_) | Request::RetrieveDraft(_) => true,
+            Request::Read(_) | Request::CountEffects(_) => code.is_success(),
+            Request::Modify(_) => *code == Code::Fenced,
+            Request::Write(_) | Request::Claim(_) | Request::Apply(_) => {
+                matches!(code, Code::Changed | Code::Fenced | Code::Duplicate)
             }
-            (Request::ConfirmDraft(_), reply) => reply.code() == Code::Duplicate,
+            Request::ConfirmDraft(_) => *code == Code::Duplicate,
             _ => false,
         };
         Ok(is_final && after == state)
@@ -168,6 +237,18 @@ impl<'a> Objects<'a> {
         Ok(self.transition(state, Input::StorageLoss)?.0)
     }
 
+    fn with_real_draft(&self, mut request: Request) -> Result<Request, String> {
+        if let Request::ConfirmDraft(ConfirmDraft { draft, .. })
+        | Request::RetrieveDraft(RetrieveDraft { draft }) = &mut request
+            && self.hides_drafts
+            && draft.get() > 0
+        {
+            let number = draft.get().checked_sub(DRAFT_BASE.unsigned_abs());
+            *draft = number.and_then(|it| it.try_into().ok()).ok_or(REVEALED)?;
+        }
+        Ok(request)
+    }
+
     fn transition(&mut self, state: Id, input: Input) -> Result<(Id, Option<Id>), String> {
         if let Some(known) = self.transitions.get(&(state, input)) {
             return Ok(*known);
@@ -177,7 +258,18 @@ impl<'a> Objects<'a> {
         let mut world = self.get(state).world.copy_of(node);
         let mut reply = None;
         match input {
-            Input::Request(request) => reply = respond(&mut world, node, &self.request(request).1),
+            Input::Request(request) => {
+                let request = &self.request(request).1;
+                if self.get(state).is_revealed_by(request) {
+                    return Err(REVEALED.to_owned());
+                }
+                reply = respond(&mut world, node, self.with_real_draft(request.clone())?);
+                if let Some(Reply::Provider(ProviderReply::Created { draft })) = &mut reply
+                    && self.hides_drafts
+                {
+                    *draft += DRAFT_BASE.unsigned_abs();
+                }
+            }
             Input::Time(at_ms) => {
                 world.hold_time(node, HoldTime::new(at_ms)).map_err(|error| error.0)?;
             }
@@ -196,6 +288,7 @@ impl<'a> Objects<'a> {
             }
         }
         let reply = reply.map(|reply| id(self.replies.insert_full(reply).0));
+        self.codes.extend(self.replies.iter().skip(self.codes.len()).map(Reply::code));
         let result = (self.add(position, &world), reply);
         self.transitions.insert((state, input), result);
         Ok(result)
@@ -203,8 +296,8 @@ impl<'a> Objects<'a> {
 }
 
 /// Runs a request to its end, even if the object handles it in two halves.
-fn respond(world: &mut World, node: &NodeId, request: &Request) -> Option<Reply> {
-    let ticket = world.submit(node, &Envelope::default(), request.clone());
+fn respond(world: &mut World, node: &NodeId, request: Request) -> Option<Reply> {
+    let ticket = world.submit(node, &Envelope::default(), request);
     loop {
         match world.answer(ticket) {
             Some(Answer::Reply { reply, .. }) => return Some(reply),

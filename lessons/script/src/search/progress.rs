@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Growth;
 use crate::compiler::Compiled;
 
 /// What a page asks its Web Worker to search.
@@ -28,7 +29,7 @@ pub enum Status {
     Holds,
     /// No run breaks a rule, but a [caveat](Caveat::is_inconclusive) keeps that from being a verdict.
     Inconclusive,
-    /// It has reached [`STATES_MAX`](super::STATES_MAX). It has visited all runs with fewer faults
+    /// It has reached [`BYTES_MAX`](super::BYTES_MAX). It has visited all runs with fewer faults
     /// than it reports.
     Incomplete,
 }
@@ -89,4 +90,6 @@ pub struct Progress {
     pub steps: String,
     /// Empty unless the search has ended without a failure. The inconclusive ones come first.
     pub caveats: Vec<Caveat>,
+    /// What has made the model large, if the search is incomplete.
+    pub growth: Option<Growth>,
 }

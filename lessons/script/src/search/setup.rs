@@ -8,10 +8,11 @@ use protocol::invariant::Field;
 use protocol::sim::World;
 use protocol::trace::field::stored_column;
 
+use super::canonical::Renamer;
 use super::clients::Clients;
 use super::network::Network;
 use super::objects::Objects;
-use super::system::{START_MS, State, System};
+use super::system::{Reductions, START_MS, State, System};
 use super::{CLIENTS_MAX, OBJECTS_MAX};
 use crate::job::Code;
 use crate::runner::Runner;
@@ -21,7 +22,11 @@ use crate::{ClientCommand, Command, ObjectCommand, Script};
 const NO_MODEL: &str = "the script has no model: add one, with a function for each client";
 
 /// The system, whose first state is the one after the setup.
-pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>, String> {
+pub(super) fn system<'a>(
+    script: &'a Script,
+    variant: &str,
+    reductions: Reductions,
+) -> Result<System<'a>, String> {
     let interpreters = script.interpreters(variant);
     let code = script.code(variant).ok_or(NO_MODEL)?;
     check(script, variant, interpreters.len())?;
@@ -34,8 +39,20 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>
     let world = driver.world();
     check_rules(script, code, &world)?;
 
+    // An error's message can name a client or an ID.
+    let (program, nodes) = (&code.model.program, &script.declarations.objects);
+    let renames_ids = reductions.renames_ids && !program.reads_field("message");
+    let makes_random_ids = program.makes_random_ids();
+    // A real random ID is made from its client's name.
+    let has_symmetry = reductions.has_symmetry
+        && !program.reads_field("message")
+        && (renames_ids || !makes_random_ids);
+    // The drafts of two providers can have the same ID.
+    let n_providers = script.declarations.of_kind(ObjectKind::Provider).count();
+    let hides_drafts = renames_ids && n_providers == 1 && code.makes_request("create");
+
     let mut state = State::default();
-    let mut objects = Objects::new(&script.declarations.objects);
+    let mut objects = Objects::new(nodes, hides_drafts);
     for (node, own) in state.objects.iter_mut().enumerate().take(objects.nodes.len()) {
         let added = objects.add(node, &world);
         *own = objects.advance(added, START_MS)?;
@@ -43,7 +60,9 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>
     let mut clients = Clients::new(script, interpreters.clone(), world.log().to_vec());
     for (position, interpreter) in interpreters.iter().enumerate() {
         for client in runner.clients().filter(|client| client.name() == interpreter.client) {
-            state.clients[position] = clients.add(position, client.clone());
+            let mut client = client.clone();
+            client.job_mut().hides_ids = renames_ids;
+            state.clients[position] = clients.add(position, client);
         }
     }
     Ok(System {
@@ -56,7 +75,10 @@ pub(super) fn system<'a>(script: &'a Script, variant: &str) -> Result<System<'a>
         network: Network::new(),
         first: state,
         deadlines: code.model.program.reads_clock().then(Default::default),
-        drops_spent_requests: true,
+        reductions,
+        renamer: Renamer::new(&interpreters, has_symmetry),
+        hides_ids: hides_drafts || renames_ids && makes_random_ids,
+        makes_random_ids,
     })
 }
 

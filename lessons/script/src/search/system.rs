@@ -6,6 +6,7 @@ use protocol::invariant::{Field, StatedRule};
 use protocol::object::Request;
 use protocol::provider::Settlement;
 
+use super::canonical::Renamer;
 use super::clients::{Clients, Input, LineRun, Transition};
 use super::network::Network;
 use super::objects::{Id, Objects};
@@ -55,6 +56,24 @@ impl From<State> for Step {
     }
 }
 
+/// The ways in which a search may have fewer states. Each has a test that turns it off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Reductions {
+    /// The network forgets a request that can no longer have an effect.
+    pub(super) drops_spent_requests: bool,
+    /// Clients that run the same function are interchangeable.
+    pub(super) has_symmetry: bool,
+    /// Drafts and random IDs are renamed.
+    pub(super) renames_ids: bool,
+}
+
+impl Reductions {
+    pub(super) const ALL: Self =
+        Self { drops_spent_requests: true, has_symmetry: true, renames_ids: true };
+    pub(super) const NONE: Self =
+        Self { drops_spent_requests: false, has_symmetry: false, renames_ids: false };
+}
+
 pub(super) struct System<'a> {
     pub(super) script: &'a Script,
     pub(super) code: &'a Code,
@@ -66,17 +85,14 @@ pub(super) struct System<'a> {
     pub(super) first: State,
     /// `None` if no function reads the clock.
     pub(super) deadlines: Option<KnownDeadlines>,
-    /// Whether the network forgets a request that can no longer have an effect. Only a test of that
-    /// reduction turns it off.
-    pub(super) drops_spent_requests: bool,
+    pub(super) reductions: Reductions,
+    pub(super) renamer: Renamer,
+    /// Whether any ID is [opaque](function::opaque).
+    pub(super) hides_ids: bool,
+    pub(super) makes_random_ids: bool,
 }
 
 impl<'a> System<'a> {
-    /// The states of clients and of objects that are stored.
-    pub(super) fn n_parts(&self) -> usize {
-        self.clients.len() + self.objects.len()
-    }
-
     pub(super) fn n_clients(&self) -> usize {
         self.clients.interpreters.len()
     }
@@ -177,7 +193,11 @@ impl<'a> System<'a> {
     }
 
     /// `None` unless the client's next step is a request.
-    fn next_request(&mut self, state: &State, client: usize) -> Result<Option<Id>, String> {
+    pub(super) fn next_request(
+        &mut self,
+        state: &State,
+        client: usize,
+    ) -> Result<Option<Id>, String> {
         self.clients.request(state.clients[client], state.now_ms, &mut self.objects)
     }
 
@@ -205,7 +225,7 @@ impl<'a> System<'a> {
         let mut kept = Vec::with_capacity(requests.len());
         for request in requests {
             let object = state.objects[self.objects.request(request).0];
-            if !(self.drops_spent_requests && self.objects.is_spent(object, request)?) {
+            if !(self.reductions.drops_spent_requests && self.objects.is_spent(object, request)?) {
                 kept.push(request);
             }
         }

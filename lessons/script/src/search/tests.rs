@@ -1,6 +1,7 @@
 mod designs;
 mod generated;
 mod injected;
+mod reductions;
 mod renaming;
 mod verdicts;
 
@@ -14,9 +15,9 @@ use crate::runner::{RunError, Runner};
 use crate::sim_driver::{SimDriver, block_on};
 use crate::{parse, with_steps};
 
-fn search(text: &str, states_max: usize) -> Result<Progress, String> {
+fn search(text: &str, bytes_max: usize) -> Result<Progress, String> {
     let script = parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    Search { states_max, ..Search::new(&script, "")? }.advance(usize::MAX)
+    Search { bytes_max, ..Search::new(&script, "")? }.advance(usize::MAX)
 }
 
 fn run(text: &str, steps: &str) -> Result<Rc<SimDriver>, RunError> {
@@ -38,12 +39,12 @@ fn broken_rules(text: &str, steps: &str) -> Vec<String> {
 }
 
 fn verdict(text: &str) -> Progress {
-    verdict_within(text, STATES_MAX)
+    verdict_within(text, BYTES_MAX)
 }
 
 /// Searches, and replays any failing run.
-fn verdict_within(text: &str, states_max: usize) -> Progress {
-    let found = search(text, states_max).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
+fn verdict_within(text: &str, bytes_max: usize) -> Progress {
+    let found = search(text, bytes_max).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
     let broken = broken_rules(text, &found.steps);
     match found.status {
         Status::Broken => assert!(broken.contains(&found.subject), "{text}\n{}", found.steps),
@@ -127,8 +128,17 @@ fn a_client_that_can_never_finish_is_stuck_but_one_that_polls_is_not() {
     assert_eq!((found.status, found.n_faults), (Status::Stuck, 1));
     let found = verdict(&with_job("pause", "write db x=1; claim db; charge stripe id=k"));
     assert_eq!((found.status, found.n_faults), (Status::Stuck, 0));
-    let found = search(&with_job("pause", "claim db; charge stripe id=k"), STATES_MAX);
+    let found = search(&with_job("pause", "claim db; charge stripe id=k"), BYTES_MAX);
     assert!(found.is_err_and(|problem| problem.starts_with("line 8: A was never granted")));
+}
+
+#[test]
+fn a_client_that_fails_forever_is_reported_without_visiting_every_state() {
+    let job =
+        "acquire lock ttl=30s; charge stripe id=k; confirm stripe draft=7; finally release lock";
+    let found = verdict(&with_job("pause lost-message crash", job));
+    assert_eq!((found.status, found.n_faults), (Status::Stuck, 0));
+    assert!(found.n_states <= 2 * STATES_AFTER_FAILURE, "{}", found.n_states);
 }
 
 #[test]
@@ -173,9 +183,11 @@ fn the_longest_name_of_a_job_can_lock() {
 #[test]
 fn a_search_that_stops_early_never_holds() {
     let script = parse(&with_job("crash lost-message", "read db x; charge stripe id=k")).unwrap();
-    let n_states = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap().n_states;
-    for states_max in [1, n_states / 2, n_states - 1] {
-        let mut search = Search { states_max, ..Search::new(&script, "").unwrap() };
+    let mut whole = Search::new(&script, "").unwrap();
+    let n_states = whole.advance(usize::MAX).unwrap().n_states;
+    let bytes = whole.system.bytes(n_states);
+    for bytes_max in [1, bytes / 2, bytes - 1] {
+        let mut search = Search { bytes_max, ..Search::new(&script, "").unwrap() };
         assert_eq!(search.advance(usize::MAX).unwrap().status, Status::Incomplete);
     }
     assert_eq!(Search::new(&script, "").unwrap().advance(3).unwrap().status, Status::Searching);
@@ -201,7 +213,7 @@ fn a_script_that_cannot_be_searched_says_why() {
         (format!("{ONCE}rule R db.mark <= 1\n{job}write db mark=2"), "rename the key"),
         (format!("{ONCE}{job}call stripe charges"), "rename the action"),
     ] {
-        let problem = search(&text, STATES_MAX).unwrap_err();
+        let problem = search(&text, BYTES_MAX).unwrap_err();
         assert!(problem.contains(cause), "{problem}");
     }
 }

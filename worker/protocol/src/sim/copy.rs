@@ -22,6 +22,31 @@ impl World {
         copy
     }
 
+    /// What an idle object has stored, as a JSON array whose first item is its record.
+    pub fn storage(&self, node: &NodeId) -> serde_json::Value {
+        let storage = node.object_kind().zip(self.objects.get(node)).and_then(|(kind, object)| {
+            let object: &dyn Any = object.as_ref();
+            with_machine!(kind, M => object.downcast_ref::<Sim<M>>().map(Sim::storage))
+        });
+        storage.unwrap_or_default()
+    }
+
+    /// Restarts an idle object with other [storage](Self::storage).
+    ///
+    /// # Errors
+    /// Fails if that is not what such an object stores.
+    pub fn set_storage(
+        &mut self,
+        node: &NodeId,
+        storage: serde_json::Value,
+    ) -> serde_json::Result<()> {
+        let result = node.object_kind().zip(self.objects.get_mut(node)).and_then(|(kind, object)| {
+            let object: &mut dyn Any = object.as_mut();
+            with_machine!(kind, M => object.downcast_mut::<Sim<M>>().map(|it| it.set_storage(storage)))
+        });
+        result.unwrap_or(Ok(()))
+    }
+
     /// A text that is equal for two copies of an object if they have stored the same data, and hold
     /// their clocks at the same time.
     pub fn stored_state(&self, node: &NodeId) -> String {

@@ -128,6 +128,23 @@ impl<M: ObjectType> Sim<M> {
         format!("{:?}", (&self.disk.1, &self.fingerprints, &self.archive, self.host.held_at_ms()))
     }
 
+    /// See [`World::storage`](super::World::storage).
+    pub(super) fn storage(&self) -> serde_json::Value
+    where
+        M::Record: serde::Serialize,
+    {
+        serde_json::json!([self.disk.1, self.fingerprints, self.archive])
+    }
+
+    pub(super) fn set_storage(&mut self, storage: serde_json::Value) -> serde_json::Result<()>
+    where
+        M::Record: serde::de::DeserializeOwned,
+    {
+        (self.disk.1, self.fingerprints, self.archive) = serde_json::from_value(storage)?;
+        self.restore();
+        Ok(())
+    }
+
     /// Replaces the host with one restored from disk.
     fn restore(&mut self) {
         let (record, machine) = self.disk.clone();

@@ -1,12 +1,14 @@
 //! Words what the search of a script's jobs has found. A result keeps its bounds.
 
-use script::search::{ATTEMPTS_MAX, Caveat, FAULTS_MAX, Progress, Status, TURNS_MAX};
+use script::search::{
+    ATTEMPTS_MAX, BYTES_MAX, Caveat, FAULTS_MAX, Growth, Progress, Status, TURNS_MAX,
+};
 use script::{JobFault, Script};
 use strum::VariantArray as _;
 
 use crate::engine::stage::Report;
 use crate::playback::Tone;
-use crate::wording::{count, list, literal};
+use crate::wording::{capitalize, count, list, literal};
 
 /// What the search never tries.
 const UNTRIED: [&str; 2] = ["clock jumps", "a store that loses or evicts data"];
@@ -58,13 +60,29 @@ pub fn of_search(script: &Script, variant: &str, progress: &Progress) -> Report 
                 1 => " No run without a fault breaks a rule.".to_owned(),
                 _ => format!(" No run with fewer than {faults} breaks a rule."),
             };
+            let cause = progress.growth.as_ref().map(growth).unwrap_or_default();
             let text = format!(
-                "It reached its memory limit after {n_states}.{covered} Use fewer clients, or name \
-                 fewer kinds of fault with `faults([…])`."
+                "It reached its limit of {} MB after {n_states}.{covered}{cause} Use fewer clients, or \
+                 name fewer kinds of fault with `faults([…])`.",
+                BYTES_MAX / 1_000_000
             );
             Report::new(Tone::Warning, "The search stopped without a verdict.", text)
         }
     }
+}
+
+fn growth(Growth { name, n_states, n_held, revealed_at }: &Growth) -> String {
+    let largest = match n_held > n_states {
+        true => format!("It met {} of requests in flight.", count(*n_held, "set")),
+        false => format!("`{}` alone had {}.", literal(name), count(*n_states, "state")),
+    };
+    let ids = revealed_at.as_ref().map(|place| {
+        let subject = place.strip_suffix(": ").map_or("The model".to_owned(), capitalize);
+        format!(
+            " {subject} depends on an ID's value, so runs that differ only in their IDs all count."
+        )
+    });
+    format!(" {largest}{}", ids.unwrap_or_default())
 }
 
 fn caveat(script: &Script, variant: &str, caveat: &Caveat) -> Option<String> {

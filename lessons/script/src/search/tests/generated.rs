@@ -55,7 +55,7 @@ const RULES: [&str; 6] = [
 ];
 
 /// A generated job can be too large, and then its search need not take long.
-pub(super) const STATES_MAX: usize = 40_000;
+pub(super) const BYTES_MAX: usize = 10_000_000;
 
 /// Picks a number below its argument.
 pub(super) fn picker(seed: u64) -> impl FnMut(usize) -> usize {
@@ -138,7 +138,7 @@ fn sweep_each_failing_run_replays_and_no_random_run_breaks_a_job_that_holds() {
     for seed in sweep::cases(0..600) {
         let mut pick = picker(seed);
         let text = searchable(&mut pick);
-        match verdict_within(&text, STATES_MAX).status {
+        match verdict_within(&text, BYTES_MAX).status {
             Status::Broken => n_broken += 1,
             Status::Incomplete => {}
             _ => {
@@ -155,30 +155,4 @@ fn sweep_each_failing_run_replays_and_no_random_run_breaks_a_job_that_holds() {
         }
     }
     assert!(n_broken >= 5 && n_holding >= 5, "{n_broken} broken, {n_holding} holding");
-}
-
-#[test]
-fn sweep_forgetting_spent_requests_loses_no_result() {
-    let mut n_reduced = 0;
-    for seed in sweep::cases(2_000..2_260) {
-        let text = searchable(&mut picker(seed));
-        // This rule never breaks, so both searches visit every state.
-        let rule = "rule All db.n + cache.m + sums.n + api.charges >= 0\n";
-        let setup = "A write cache m=0 token=none\nfaults lost-message duplicate\n";
-        let text = format!("{text}finally call api charge if n<0\n{setup}");
-        let mut script = parse(&text.replace("rule R", &format!("{rule}rule R"))).unwrap();
-        script.rules.truncate(1);
-        let [all, reduced] = [false, true].map(|is_reduced| {
-            let search = Search::new(&script, "").unwrap().with_faults_max(2);
-            let mut search = Search { states_max: STATES_MAX, ..search };
-            search.system.drops_spent_requests = is_reduced;
-            let is_complete = search.advance(usize::MAX).unwrap().status != Status::Incomplete;
-            is_complete.then(|| (final_values(&search), search.states.len()))
-        });
-        if let Some((all, reduced)) = all.zip(reduced) {
-            assert_eq!(reduced.0, all.0, "seed {seed}:\n{text}");
-            n_reduced += usize::from(reduced.1 < all.1);
-        }
-    }
-    assert!(n_reduced >= 10, "{n_reduced}");
 }

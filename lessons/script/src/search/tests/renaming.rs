@@ -75,7 +75,7 @@ fn new_names(script: &Script, pick: &mut impl FnMut(usize) -> usize) -> BTreeMap
 }
 
 fn summary(text: &str) -> (Status, u8, Vec<Caveat>) {
-    let found = verdict_within(text, generated::STATES_MAX);
+    let found = verdict_within(text, generated::BYTES_MAX);
     let is_about_line = |it: &Caveat| !matches!(it, Caveat::EndsIdle(_) | Caveat::NeverEnds(_));
     (found.status, found.n_faults, found.caveats.into_iter().filter(is_about_line).collect())
 }
