@@ -57,7 +57,7 @@ const OPTIMIZED_CORE: [&str; 2] = [
 ];
 
 /// The integration tests of the `unit` stage. The others have their own stages.
-const UNIT_TESTS: [&str; 4] = ["course", "reference", "scripts", "simulation"];
+const UNIT_TESTS: [&str; 5] = ["course", "naive", "reference", "scripts", "simulation"];
 
 /// The crates to search for documentation examples. Those of [`COMPILER`] run with its tests.
 const CRATES: &[&str] = &[
