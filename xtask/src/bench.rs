@@ -9,6 +9,7 @@
 
 mod labs;
 mod load;
+mod models;
 mod operations;
 mod room;
 mod search;
@@ -43,6 +44,7 @@ const GROUPS: [&str; 5] = ["floor", "acquire", "write", "transfer-2", "transfer-
 const WAITS: &str = "waits";
 const ROOM: &str = "room";
 const SEARCH: &str = "search";
+const MODELS: &str = "models";
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -63,7 +65,7 @@ pub(crate) struct Options {
 }
 
 fn all_groups() -> Vec<&'static str> {
-    [&[WAITS, ROOM, SEARCH], &GROUPS[..]].concat()
+    [&[WAITS, ROOM, SEARCH, MODELS], &GROUPS[..]].concat()
 }
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
@@ -77,6 +79,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
             WAITS => waits::run(project, options.seed),
             ROOM => room::run(project, &[200, 1000]),
             SEARCH => search::run(project, options.n_rounds),
+            MODELS => models::run(project, options.n_rounds),
             _ => measure_group(project, group, options),
         }?;
     }

@@ -84,7 +84,7 @@ fn find_in_path(program: &str) -> Option<PathBuf> {
 }
 
 /// `path` has the format of `PATH`.
-fn find_in(path: &OsStr, program: &str) -> Option<PathBuf> {
+pub(crate) fn find_in(path: &OsStr, program: &str) -> Option<PathBuf> {
     env::split_paths(path).map(|folder| folder.join(program)).find(|file| file.is_file())
 }
 

@@ -95,21 +95,25 @@ const searchRow = (name, links, button, verdict) => ({
 });
 
 /**
- * A job that holds, so that the search visits every state.
+ * A model that holds, so that the search visits every state.
  * @param {string} clients
- * @param {number} amount
+ * @param {number} stock
  */
-const billing = (clients, amount) => `clients ${clients}
-resource db
-provider stripe
-rule "One charge" stripe.charges <= 1
-faults lost-message
-job bill
-  read db payment
-  create stripe amount=${amount} if payment=0
-  write db payment=draft if=read if payment=0
-  read db payment
-  confirm stripe draft=payment`;
+const selling = (clients, stock) => `import { clients, lease, row, rule } from "fencepost";
+const lock = lease();
+const item = row({ stock: ${stock} });
+async function sell() {
+  const token = await lock.acquire(30_000);
+  try {
+    await item.claim(token);
+    const { stock } = await item.read({ token });
+    if (stock > 0) await item.write({ stock: stock - 1 }, { token });
+  } finally {
+    await lock.release(token);
+  }
+}
+clients({ ${clients} });
+rule("Never oversold", () => item.stock >= 0);`;
 
 /**
  * Waits until a lab's page has drawn this many events.
@@ -185,8 +189,11 @@ export const PAGE_ROWS = [
     return `time held\n${LEASED}A watchdog l\n${lines(size, () => `wait ${20 + random(20)}s`)}`;
   }),
   searchRow(
-    "Search a job, in states",
-    (random) => ["A B", "A B C"].map((clients) => `/lab#${fragmentOf(billing(clients, 1 + random(99)))}`),
+    "Search a model, in states",
+    (random) =>
+      ["A: sell, B: sell", "A: sell, B: sell, C: sell"].map(
+        (clients) => `/lab#${fragmentOf(selling(clients, 10 + random(99)))}`,
+      ),
     /^Search for a failure/,
     /That took ([\d,]+) states/,
   ),
