@@ -101,7 +101,9 @@ fn check(script: &Script, variant: &str, n_clients: usize) -> Result<(), String>
         format!("{n_clients} clients have a job, and the search takes at most {CLIENTS_MAX}")
     } else if n_objects > OBJECTS_MAX {
         format!("the script has {n_objects} objects, and the search takes at most {OBJECTS_MAX}")
-    } else if let Some(line) = script.setup.iter().find(|line| !is_plain(&line.command)) {
+    } else if let Some(line) =
+        script.setup.iter().find(|it| it.only.includes(variant) && !is_plain(&it.command))
+    {
         format!(
             "line {}: the search injects its own faults, so the setup can only set rules and store \
              values: move this line into a step",

@@ -194,6 +194,13 @@ fn a_search_that_stops_early_never_holds() {
 }
 
 #[test]
+fn a_fault_in_the_setup_of_another_variant_does_not_prevent_a_search() {
+    let text = format!("variant a A\nvariant b B\n{ONCE}[b] pause A\njob bill\ncharge stripe\n");
+    let script = parse(&text).unwrap();
+    assert!(Search::new(&script, "a").is_ok() && Search::new(&script, "b").is_err());
+}
+
+#[test]
 fn a_script_that_cannot_be_searched_says_why() {
     let job = "job bill\ncharge stripe\n";
     for (text, cause) in [
