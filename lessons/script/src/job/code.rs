@@ -77,6 +77,10 @@ pub struct Gap {
     pub line: usize,
     /// The index of its line in the source.
     pub source_line: usize,
+    /// The index of its line in the [listing](Code::listing).
+    pub listed_at: usize,
+    /// The number of its line in the script.
+    pub number: usize,
     /// The request's name.
     pub call: Arc<str>,
 }
@@ -280,11 +284,13 @@ impl<'a> Interpreter<'a> {
 
     /// The first request, sleep or look at the clock on each line of the client's functions, in order.
     pub fn gaps(self) -> Vec<Gap> {
-        let functions = self.functions();
+        let (functions, listing) = (self.functions(), self.code.listing());
         let mut gaps = Vec::from_iter(self.code.sites.iter().filter_map(|Site { span, kind }| {
             let SiteKind::Wait(call) = kind else { return None };
             let line = self.code.step_line(*span)?;
-            let gap = Gap { line, source_line: self.code.source_line(*span), call: call.clone() };
+            let (source_line, number) = (self.code.source_line(*span), self.code.number_of(*span));
+            let listed_at = listing.partition_point(|(index, _)| *index < source_line);
+            let gap = Gap { line, source_line, listed_at, number, call: call.clone() };
             functions.iter().any(|function| function.has(span.start)).then_some(gap)
         }));
         gaps.dedup_by_key(|gap| gap.line);

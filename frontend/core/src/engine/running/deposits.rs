@@ -35,7 +35,6 @@ pub(super) const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
 pub(super) struct Deposits {
     pub guard: Guard,
     pub has_keys: bool,
-    pub function: &'static Function,
     clients: [Client; 2],
     pub conditions: Conditions,
     pub balance: i64,
@@ -117,11 +116,14 @@ impl Client {
 }
 
 impl Deposits {
+    pub(super) fn function(&self) -> &'static Function {
+        Function::of(self.guard, self.has_keys)
+    }
+
     pub(super) fn new(guard: Guard, has_keys: bool, settings: Settings, balance: i64) -> Self {
         Self {
             guard,
             has_keys,
-            function: Function::of(guard, has_keys),
             clients: Default::default(),
             conditions: Conditions::default(),
             balance,
@@ -151,7 +153,7 @@ impl Deposits {
 
     /// What the client's next line does.
     pub(super) fn next_line(&self, actor: Actor) -> Operation {
-        self.function.operations[self.client(actor).position]
+        self.function().operations[self.client(actor).position]
     }
 
     /// The command that begins the client's next call.
@@ -173,7 +175,7 @@ impl Deposits {
             TraceKind::JobMoved { state, .. } => Some(state.line),
             _ => None,
         });
-        line.map_or(Some(self.client(actor).position), |line| self.function.position(line))
+        line.map_or(Some(self.client(actor).position), |line| self.function().position(line))
     }
 
     /// Whether the client is in the middle of a call, and not paused.

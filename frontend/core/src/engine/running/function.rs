@@ -6,7 +6,7 @@
 use std::sync::{Arc, OnceLock};
 
 use script::compiler::{Compiled, preload};
-use script::job::Code;
+use script::job::{Code, Gap};
 use strum::EnumCount as _;
 
 use super::Guard;
@@ -19,8 +19,8 @@ pub(super) struct Function {
     pub code: Arc<Code>,
     /// Its requests, in order. A client's position is an index into them.
     pub operations: Vec<Operation>,
-    /// The index of each request's line in the source.
-    lines: Vec<usize>,
+    /// The gap before each of them.
+    gaps: Vec<Gap>,
 }
 
 impl Function {
@@ -40,18 +40,18 @@ impl Function {
         Some(Self {
             code: script.code("")?.clone(),
             operations: gaps.iter().map(|gap| gap.call.parse().ok()).collect::<Option<_>>()?,
-            lines: gaps.iter().map(|gap| gap.line).collect(),
+            gaps,
         })
     }
 
     /// The position of the request on the source's line with this index.
     pub(super) fn position(&self, line: usize) -> Option<usize> {
-        self.lines.iter().position(|own| *own == line)
+        self.gaps.iter().position(|gap| gap.line == line)
     }
 
     /// The index in the listing of the request at `position`.
     pub(super) fn listed_at(&self, position: usize) -> usize {
-        self.code.listing().partition_point(|(line, _)| *line < self.lines[position])
+        self.gaps[position].listed_at
     }
 }
 

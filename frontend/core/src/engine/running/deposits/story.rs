@@ -98,13 +98,13 @@ impl Deposits {
 
     /// The index of the line that changes the balance.
     pub(in crate::engine::running) fn update_position(&self) -> usize {
-        self.function.operations.iter().take_while(|line| !line.updates()).count()
+        self.function().operations.iter().take_while(|line| !line.updates()).count()
     }
 
     /// A run in which `fault` strikes at A's write. Every design gets the same schedule.
     pub(in crate::engine::running) fn trial(&self, fault: Fault) -> Plan {
         let call: Vec<_> =
-            self.function.operations.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
+            self.function().operations.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
         let update = self.update_position();
         let [pause, loss, wipe] =
             [Move::Halt(Actor::A), Move::LoseResponse(Actor::A), Move::LoseStorage].map(Cue::Move);

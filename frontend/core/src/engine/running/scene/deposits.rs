@@ -22,7 +22,7 @@ impl Deposits {
             system.card(*actor, actor.is_client().then(|| self.next_line(*actor).name()))
         };
         let gaps = |actor| {
-            (0..self.function.operations.len())
+            (0..self.function().operations.len())
                 .map(move |before| self.pause_at(Gap { actor, before }))
         };
         SystemView {
@@ -96,12 +96,12 @@ impl Deposits {
             change: unfixed.iter().all(|it| words(it.1).ne(words(code))).then_some(Change::Added),
             ..stage::Line::default()
         };
-        let mut lines = Vec::from_iter(self.function.code.listing().into_iter().map(line));
-        for position in 0..self.function.operations.len() {
+        let mut lines = Vec::from_iter(self.function().code.listing().into_iter().map(line));
+        for position in 0..self.function().operations.len() {
             let here = CLIENTS.into_iter().filter(|it| self.client(*it).position == position);
             let paused: Vec<_> =
                 here.clone().filter(|it| self.conditions.is_halted(*it)).map(Actor::id).collect();
-            let line = &mut lines[self.function.listed_at(position)];
+            let line = &mut lines[self.function().listed_at(position)];
             line.gap_note = (!paused.is_empty())
                 .then(|| (Tone::Fault, format!("{} paused here", paused.join(" and "))));
             line.markers = here.map(|it| Marker::new(it.id(), Some(it.index()))).collect();
@@ -113,8 +113,8 @@ impl Deposits {
     }
 
     fn pause_at(&self, gap: Gap) -> Control {
-        let place = place(self.function.operations[gap.before]);
-        Control::at(gap, self.function.listed_at(gap.before), place)
+        let place = place(self.function().operations[gap.before]);
+        Control::at(gap, self.function().listed_at(gap.before), place)
     }
 
     fn activity(&self) -> Report {

@@ -46,7 +46,7 @@ impl Deposits {
     pub(super) fn with_advice(&self, report: Report) -> Report {
         let rating = self.only_pause().map(|gap| {
             (
-                self.function.listed_at(gap.before),
+                self.function().listed_at(gap.before),
                 self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky),
             )
         });

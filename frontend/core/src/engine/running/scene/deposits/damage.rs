@@ -55,7 +55,7 @@ impl Deposits {
             offers: others.into_iter().map(offer).collect(),
             rating: self
                 .only_pause()
-                .map(|gap| (self.function.listed_at(gap.before), Rating::Harmful)),
+                .map(|gap| (self.function().listed_at(gap.before), Rating::Harmful)),
             entry: self.cell(),
             ..Report::new(Tone::Harm, &headline)
                 .because_of(self.story.cause.clone())

@@ -267,7 +267,7 @@ impl Deposits {
 
     /// `pause` is set if it is the only fault, and its gap is safe.
     fn why_harmless(&self, pause: Option<Gap>) -> Option<String> {
-        let pause = pause.map(|gap| (gap.actor, self.function.operations[gap.before]));
+        let pause = pause.map(|gap| (gap.actor, self.function().operations[gap.before]));
         Some(match (self.story.blocked, pause) {
             (Some((client, Safeguard::Key)), _) => {
                 format!(
@@ -306,7 +306,7 @@ impl Deposits {
 
     /// Offers the `plan`, in which a pause in the same gap does harm.
     fn with_unlucky_run(&self, report: Report, Gap { before, .. }: Gap, plan: Plan) -> Report {
-        let place = place(self.function.operations[before]);
+        let place = place(self.function().operations[before]);
         let (label, risk) = match plan.settings.pause_s {
             longer_s if longer_s > self.settings.pause_s => (
                 format!("Show a pause of {longer_s} s"),
@@ -320,7 +320,11 @@ impl Deposits {
             ),
         };
         let offers = vec![Control::new(label, Press::Replay(plan)).primary_if(true)];
-        Report { offers, rating: Some((self.function.listed_at(before), Rating::Lucky)), ..report }
-            .because(risk)
+        Report {
+            offers,
+            rating: Some((self.function().listed_at(before), Rating::Lucky)),
+            ..report
+        }
+        .because(risk)
     }
 }
