@@ -62,6 +62,18 @@ export const COMMANDS = {
     example: "--host --port 9000",
     errorCode: 1,
   },
+  search: {
+    arguments: "FILE…",
+    summary: "Search a model for a run that breaks its rules",
+    details: `FILE is a model, or a script with jobs. To write a starter: init model FOLDER\n\nThe exit code is 0 if every rule holds, 1 if a rule breaks or a client gets\nstuck, 2 without a verdict, and 3 if a search could not run.`,
+    options: {
+      watch: { help: "Search again whenever a file changes" },
+      markdown: { help: "Print Markdown, with a failing run as Mermaid" },
+      junit: JUNIT,
+    },
+    example: "model.ts --watch",
+    errorCode: EXIT.error,
+  },
   exercise: {
     arguments: "NAME FOLDER",
     summary: "Write a Durable Object with one bug to fix",
@@ -84,9 +96,10 @@ export const COMMANDS = {
     errorCode: EXIT.error,
   },
   init: {
-    arguments: "LANGUAGE FOLDER",
-    summary: "Write a Worker with five reference Durable Objects",
-    details: "LANGUAGE is rust or typescript.",
+    arguments: "TEMPLATE FOLDER",
+    summary: "Write a starter model, or a reference Worker",
+    details:
+      "TEMPLATE is model, for a model with its type declarations, or else rust or\ntypescript, for a Worker with five reference Durable Objects.",
     options: {},
     example: "typescript my-worker",
     errorCode: 1,

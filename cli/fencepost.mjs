@@ -11,6 +11,7 @@ import { reportErrors } from "./shutdown.mjs";
 /** Each command loads its own modules, so that the others start quickly. */
 const RUN = {
   serve: async ({ values }) => (await import("./serve.mjs")).serve(values),
+  search: async ({ values, positionals }) => (await import("./search.mjs")).search(positionals, values),
   exercise: async ({ positionals }) => (await import("./check/cli.mjs")).writeExercise(positionals),
   check: async ({ values, positionals }) => (await import("./check/cli.mjs")).checkFolder(positionals, values),
   init: async ({ positionals }) => (await import("./init.mjs")).init(positionals),

@@ -1,12 +1,13 @@
-// `fencepost init`: writes a reference Worker as a standalone project.
+// `fencepost init`: writes a starter model, or a reference Worker as a standalone project.
 
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
+import { launcher } from "./launcher.mjs";
 import { refuse } from "./refuse.mjs";
 import { readFiles, scaffold } from "./scaffold.mjs";
-import { NPM } from "./shell.mjs";
+import { NPM, quotePath } from "./shell.mjs";
 
 const PACKAGED = join(import.meta.dirname, "examples");
 // `cargo xtask init` runs the CLI from the source tree, because it needs no build.
@@ -35,12 +36,18 @@ lto = true
 [workspace]
 `;
 
-/** @param {string[]} args the language and the folder */
+/** Lets an editor and `tsc` check a model against the declarations beside it. */
+const MODEL_TSCONFIG = {
+  compilerOptions: { strict: true, noEmit: true, target: "esnext", module: "preserve", types: [] },
+};
+
+/** @param {string[]} args the template and the folder */
 export function init(args) {
   const [language, folder] = args;
-  if (args.length !== 2) refuse("init needs a language and a folder: init rust|typescript FOLDER");
+  if (args.length !== 2) refuse("init needs a template and a folder: init model|rust|typescript FOLDER");
+  if (language === "model") return initModel(folder);
   if (language !== "rust" && language !== "typescript")
-    refuse(`Unknown language "${language}". Use rust or typescript.`);
+    refuse(`Unknown template "${language}". Use model, rust or typescript.`);
   scaffold(folder, projectFiles(language), [".dev.vars"]);
 
   const { title, setup } = LANGUAGES[language];
@@ -49,6 +56,27 @@ export function init(args) {
     .join("");
   console.log(`Created a ${title} Worker in ${resolve(folder)}\n\nIn that folder, run:\n\n${commands}`);
   console.log("README.md shows how to call and deploy it. Your local API token is in .dev.vars.");
+}
+
+/** @param {string} folder */
+function initModel(folder) {
+  /** @param {string} name @param {string} source its path in a checkout's `lessons` */
+  const read = (name, source) =>
+    readFileSync(
+      existsSync(PACKAGED) ? join(import.meta.dirname, "model", name) : join(EXAMPLES, "..", source),
+      "utf8",
+    );
+  scaffold(folder, {
+    "model.ts": read("model.ts", "scenes/models/starter.ts"),
+    "fencepost.d.ts": read("fencepost.d.ts", "function/fencepost.d.ts"),
+    "tsconfig.json": `${JSON.stringify(MODEL_TSCONFIG, null, 2)}\n`,
+  });
+  const model = join(folder, "model.ts");
+  console.log(`Created a model with one bug.
+
+  Edit     ${model}
+  Calls    ${join(folder, "fencepost.d.ts")}
+  Search   ${launcher()} search ${quotePath(model)} --watch`);
 }
 
 /** @param {keyof typeof LANGUAGES} language */

@@ -6,7 +6,7 @@ import { basename, resolve } from "node:path";
 
 import { build, formatMessages, stop } from "esbuild";
 
-import { EncodingError, readText } from "./text.mjs";
+import { EncodingError, readText } from "../text.mjs";
 
 /** @import { BuildFailure, Plugin } from "esbuild" */
 

@@ -12,7 +12,7 @@ import { bundle } from "./bundle.mjs";
 import { ENTRY, exerciseIn } from "./exercises.mjs";
 import { Reporter, showStatus } from "./reporter.mjs";
 import { startViewer } from "./viewer.mjs";
-import { watch } from "./watch.mjs";
+import { watch } from "../watch.mjs";
 import { search } from "./workerd.mjs";
 
 /** @typedef {{ watch?: boolean, thorough?: boolean, "no-open"?: boolean, junit?: string }} Options */

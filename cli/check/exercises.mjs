@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { absoluteLauncher, serveCommand } from "../launcher.mjs";
 import { NPM } from "../shell.mjs";
 import { EXAMPLE, EXERCISES } from "./paths.mjs";
-import { EncodingError, readText } from "./text.mjs";
+import { EncodingError, readText } from "../text.mjs";
 
 /** @typedef {{ name: string, title: string, summary: string, class: string }} Exercise */
 

@@ -11,7 +11,7 @@ import { test } from "node:test";
 /** Prints the source at each run. `watch` never returns, so it needs a process of its own. */
 const SCRIPT = `
   const { readFile } = await import("node:fs/promises");
-  const { watch } = await import(${JSON.stringify(import.meta.resolve("../check/watch.mjs"))});
+  const { watch } = await import(${JSON.stringify(import.meta.resolve("../watch.mjs"))});
   await watch("src", async () => console.log(await readFile("src/index.ts", "utf8").catch(() => "missing")));`;
 
 test("a watch follows a file that is replaced, and a folder that is deleted", { timeout: 60_000 }, async (t) => {

@@ -2,7 +2,7 @@
 
 import { constants } from "node:os";
 
-/** The exit codes of `trial` and `check`. */
+/** The exit codes of `trial`, `check` and `search`. */
 export const EXIT = { held: 0, broke: 1, proved_nothing: 2, error: 3 };
 
 /** @type {NodeJS.Signals[]} */

@@ -1,7 +1,8 @@
 // What a trial tells: to people, to a pipeline, and in GitHub's own words.
 
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { writeFileSync } from "node:fs";
+
+import { writeReport } from "../junit.mjs";
 
 const WORDS = { held: "passed      ", broke: "FAILED      ", proved_nothing: "inconclusive" };
 
@@ -43,36 +44,16 @@ export function summary(task, results, seconds) {
   return `\n${parts.join(", ")}${all} (${seconds.toFixed(0)} s)`;
 }
 
-const escaped = (text) =>
-  text.replace(/[&<>"\n]/g, (one) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "\n": "&#10;" })[one])
-    // XML cannot represent control characters, which a command's arguments may contain.
-    .replace(/[^\t\r -\ufffd]/g, "\ufffd");
-
 /** The form that pipelines read. */
 export function writeJunit(file, name, results, seconds, replay, command = "trial") {
-  const cases = results.map(({ one, verdict, seconds: took }) => {
-    const begin = `    <testcase classname="fencepost.${name}" name="${escaped(one.says)}" time="${took.toFixed(2)}"`;
-    if (verdict.outcome === "held") return `${begin}/>`;
-    const message = `message="${escaped(verdict.sentence)}"`;
-    const inner =
-      verdict.outcome === "broke"
-        ? `<failure ${message}>${escaped(`${proof(verdict)}\n\nReplay: ${replay(one)}`)}</failure>`
-        : `<skipped ${message}/>`;
-    return `${begin}>${inner}</testcase>`;
-  });
-  const n = (outcome) => results.filter(({ verdict }) => verdict.outcome === outcome).length;
-  const counts = `tests="${results.length}" failures="${n("broke")}" skipped="${n("proved_nothing")}"`;
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(
-    file,
-    `<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="fencepost">
-  <testsuite name="${command} ${name}" ${counts} time="${seconds.toFixed(1)}">
-${cases.join("\n")}
-  </testsuite>
-</testsuites>
-`,
-  );
+  const cases = results.map(({ one, verdict, seconds: took }) => ({
+    name: one.says,
+    seconds: took,
+    outcome: verdict.outcome,
+    message: verdict.sentence,
+    details: verdict.outcome === "broke" ? `${proof(verdict)}\n\nReplay: ${replay(one)}` : "",
+  }));
+  writeReport(file, { name: `${command} ${name}`, classname: `fencepost.${name}`, seconds }, cases);
 }
 
 /** The log of a case beside the report: the lab itself is gone when somebody looks. Its name. */

@@ -7,7 +7,7 @@ import { until } from "../../worker/tests/support.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 import { button, choose, createRoom, download, loadPlan, sees } from "./presenting.mjs";
-import { DEPOSIT, fillStorage, toggleLibrary } from "./sandbox-page.mjs";
+import { DEPOSIT, editorOf, fillStorage, openLibrary, runAll } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -23,13 +23,12 @@ step run "A bills"
 `;
 const PAYROLL = 'title "Payroll"\nclients Cron\naccount alice\nstep open "Opens"\nCron open alice balance=5\n';
 
-const editor = (page) => page.getByLabel("Scenario script");
 const shows = (field, text) => until(async () => (await field.inputValue()) === text, text);
 const title = (page) => page.getByLabel("Workshop title");
 
 async function runScript(page, text) {
-  await editor(page).fill(text);
-  await button(page, "Run all").click();
+  await editorOf(page).fill(text);
+  await runAll(page);
   await page.locator("[data-testid=badge][data-state=live]").waitFor();
 }
 
@@ -39,47 +38,45 @@ test("a scenario that was pasted over, edited or deleted comes back after a relo
     await runScript(page, INVOICES);
     await runScript(page, INVOICES.replace("49", "50"));
     await runScript(page, PAYROLL);
-    await sees(page, "This is now a new scenario");
-    await toggleLibrary(page);
+    await sees(page, "Saved as a new scenario");
+    await openLibrary(page);
     await button(page, "Delete Invoices (A bills)").click();
     await page.reload();
 
-    await toggleLibrary(page);
+    await openLibrary(page);
     await page.getByText("Deleted (1)").click();
     await page.getByText("1 earlier version").click();
     await assertAccessible(page, "earlier versions");
     await button(page, "Restore “Invoices (A bills)”").last().click();
-    await shows(editor(page), INVOICES);
-    await page.getByTestId("saved").waitFor();
+    await shows(editorOf(page), INVOICES);
+    await page.getByTestId("saved").getByText("Saved").waitFor();
   }));
 
-test("a new node, an export and a link keep the comments and the edits that have not run", () =>
+test("an export and a link keep the comments and an unfinished line, and an image has the run", () =>
   browser.visit({}, async (page, context) => {
     await page.goto(`/lab#${DEPOSIT}`);
     await runScript(page, INVOICES);
-    await editor(page).fill(`${INVOICES}  A relase lo`);
-    await page.getByRole("tab", { name: "Add a node" }).click();
-    await page.getByRole("button", { name: /^Client Sends/ }).click();
-    const expected = `${INVOICES.replace("clients A", "clients A B")}  A relase lo\n`;
-    await shows(editor(page), expected);
+    await editorOf(page).fill(`${INVOICES}  A relase lo`);
+    const expected = `${INVOICES}  A relase lo`;
+    await shows(editorOf(page), expected);
 
     await page.getByTestId("share").click();
     await page.getByText("Export or embed").click();
     assert.equal(await download(page, "Script"), expected);
     const recipient = await context.newPage();
     await recipient.goto(await until(() => page.getByTestId("link-text").inputValue()));
-    await shows(editor(recipient), expected);
+    await shows(editorOf(recipient), expected);
     await recipient.getByTestId("script-problem").getByText("Line 10").waitFor();
 
-    await sees(page, "only the link and the script include them");
+    await sees(page, "The other exports have the run in the diagram");
     const image = {
       name: "run.svg",
       mimeType: "image/svg+xml",
       buffer: Buffer.from(await download(page, "SVG image")),
     };
-    await toggleLibrary(recipient);
+    await openLibrary(recipient);
     await recipient.locator("input[type=file]").setInputFiles(image);
-    await shows(editor(recipient), INVOICES.replace("clients A", "clients A B"));
+    await shows(editorOf(recipient), INVOICES);
   }));
 
 test("a plan's file has a title that was just typed, and an offline edit reaches the room after a reload", () =>

@@ -9,7 +9,7 @@ import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, baseURL, browserForTests, openTab } from "./pages.mjs";
 import { button, download, sees } from "./presenting.mjs";
 import { LAPTOP, RunningPage } from "./running-page.mjs";
-import { DEPOSIT, openExample } from "./sandbox-page.mjs";
+import { DEPOSIT, editorOf, openExample, runAll } from "./sandbox-page.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
 
@@ -55,10 +55,8 @@ test("a request that is resent in the sandbox is in its script, its link and its
     await resendStaleWrite(page);
     await resentWrite(page);
     await page.getByRole("heading", { name: /^write: Inspector/ }).waitFor();
-    await until(async () =>
-      /Inspector send write ledger .*token=3/.test(await page.getByTestId("script").inputValue()),
-    );
-    const verdict = await page.getByTestId("stake").first().innerText();
+    await until(async () => /Inspector send write ledger .*token=3/.test(await editorOf(page).inputValue()));
+    const verdict = await page.getByTestId("stake").first().textContent();
 
     const link = await sharedLink(page);
     await page.getByTestId("share").click();
@@ -68,7 +66,7 @@ test("a request that is resent in the sandbox is in its script, its link and its
     await page.goto("about:blank");
     await page.goto(link);
     await resentWrite(page);
-    assert.equal(await page.getByTestId("stake").first().innerText(), verdict);
+    assert.equal(await page.getByTestId("stake").first().textContent(), verdict);
   }));
 
 test("a request that is resent in the running system is in its link", () =>
@@ -80,17 +78,17 @@ test("a request that is resent in the running system is in its link", () =>
     await resendStaleWrite(page);
     await resentWrite(page);
     await page.goto(await sharedLink(page));
-    await page.getByTestId("script").waitFor();
+    await editorOf(page).field.waitFor();
     await resentWrite(page);
   }));
 
 test("a title with markup and a control character exports images that import", () =>
   browser.visit({}, async (page) => {
     await openExample(page, "A paused holder, without fencing");
-    const editor = page.getByTestId("script");
+    const editor = editorOf(page);
     const text = (await editor.inputValue()).replace(/^title .*/m, 'title "<svg>\v fencepost-scene> <x"');
     await editor.fill(text);
-    await page.getByTestId("play-all").click();
+    await runAll(page);
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     const files = [];
     for (const format of ["PNG image", "SVG image", "Script"]) files.push(await exported(page, format));

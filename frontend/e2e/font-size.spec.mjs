@@ -7,7 +7,7 @@ import { browserForTests } from "./pages.mjs";
 
 const browser = browserForTests({ minimumFontSize: 16 });
 
-const PATHS = ["/", "/lessons/the-paused-holder", "/challenges/get-past-the-fence", "/lab", "/lab#scripts", "/docs"];
+const PATHS = ["/", "/lessons/the-paused-holder", "/challenges/get-past-the-fence", "/lab", "/lab#table", "/docs"];
 /** Common widths, and those just above a breakpoint. */
 const WIDTHS = [320, 360, 390, 577, 769, 961, 1024, 1249, 1366];
 

@@ -8,7 +8,7 @@ import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests, rowsIn } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
 import { RunningPage } from "./running-page.mjs";
-import { DEPOSIT } from "./sandbox-page.mjs";
+import { DEPOSIT, editorOf, runAll } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const drawn = (scope, text) => scope.locator(".stage-room").getByText(text).first().waitFor();
@@ -92,16 +92,16 @@ test("a skip by hand stops for the watchdog, and the card agrees with the next r
 test("a user's script keeps its held time in a link", () =>
   browser.visit({}, async (page) => {
     await page.goto(`/lab#${DEPOSIT}`);
-    const editor = page.getByLabel("Scenario script");
+    const editor = editorOf(page);
     const script = 'clients A\ntime held\nlease orders\nstep one "One"\nA acquire orders ttl=1h\nwait 2h';
     await editor.fill(script);
-    await page.getByRole("button", { name: "Run all" }).click();
+    await runAll(page);
     await drawn(page, "2 h skipped");
     await page.waitForURL(/step=1/);
     const other = await page.context().newPage();
     await other.goto(page.url());
     await drawn(other, "2 h skipped");
-    assert.equal(await other.getByLabel("Scenario script").inputValue(), script);
+    assert.equal(await editorOf(other).inputValue(), script);
   }));
 
 test("a lock on real time keeps counting down after another lock's skip", () =>

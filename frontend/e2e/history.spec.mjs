@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 import { isUncovered, visibleRows } from "./rows.mjs";
-import { enterCommand, fragmentOf } from "./sandbox-page.mjs";
+import { fragmentOf } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const LAPTOP = { viewport: { width: 1366, height: 680 } };
@@ -40,6 +40,11 @@ const drawn = (diagram, text) => diagram.locator(".event").getByText(text).first
 test("the wheel and the keyboard bring back older rows, and a summary opens", () =>
   browser.visit(LAPTOP, async (page) => {
     const diagram = await run(page, lostUpdate(20));
+    // The advice arrives after the last row, and takes some of the diagram's height.
+    await page
+      .getByRole("button", { name: /^Replay with/ })
+      .first()
+      .waitFor();
     const [all, latest] = [await rowsIn(diagram), await visibleRows(diagram)];
     assert.deepEqual(latest, all.slice(-latest.length));
 
@@ -62,7 +67,7 @@ test("the wheel and the keyboard bring back older rows, and a summary opens", ()
     assert.deepEqual([await rowsIn(diagram), await visibleRows(diagram)], [all, latest]);
 
     await diagram.getByRole("button", { name: "Earlier rows" }).click();
-    await enterCommand(page, "pause A");
+    await diagram.getByRole("button", { name: "Pause A" }).click();
     await drawn(diagram, "pauses");
   }));
 

@@ -1,106 +1,191 @@
-// A user's own model: its search, and its controls on the stage. lessons/script tests the language.
+// The search of a user's own model, and its run. lessons/script tests the language.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { LessonPage, browserForTests, rowsIn } from "./pages.mjs";
+import { until } from "../../worker/tests/support.mjs";
+import { watchLabs } from "./faults.mjs";
+import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
+import { button, download } from "./presenting.mjs";
 import { publishedLesson } from "./published.mjs";
-import { fragmentOf, savedScenarios } from "./sandbox-page.mjs";
+import { editorOf, fragmentOf, isDrawn, openFaults, runAll, savedScenarios } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const manual = readFileSync(new URL("../../docs/jobs.md", import.meta.url), "utf8");
 const [BROKEN, FIXED_JOB] = [...manual.matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
-const FUNCTION = /async function bill.*?\n}\n/s;
-const FIXED = BROKEN.replace(FUNCTION, FIXED_JOB);
+const FIXED = BROKEN.replace(/async function bill.*?\n}\n/s, FIXED_JOB);
+const LARGE = FIXED.replace("B: bill", "B: bill, C: bill").replace(
+  "  let draft",
+  `${"  await invoice.read();\n".repeat(12)}  let draft`,
+);
+const BREAKS = "A run with 1 fault breaks “One charge per invoice”.";
+const HOLDS = "The rule holds, within these bounds.";
 
-async function open(page, script) {
-  await page.goto(`/lab#${fragmentOf(script)}`);
-  const result = page.getByTestId("job-search");
+function workbench(page) {
+  const result = page.getByTestId("sandbox-verdict");
+  const editor = editorOf(page);
   return {
     result,
-    editor: page.getByTestId("script"),
+    editor,
     diagram: page.getByRole("region", { name: "Diagram" }),
-    search: () => result.getByRole("button", { name: "Search for a failure" }).click(),
+    says: (text) => result.getByText(text).waitFor(),
+    press: (name) => page.getByRole("button", { name, disabled: false }).click(),
+    /** The text of the tab with the run's steps, once it matches. */
+    async steps(pattern) {
+      await button(page, "Steps").click();
+      return until(async () => pattern.test(await editor.inputValue()) && editor.inputValue(), String(pattern));
+    },
   };
 }
 
-test("a search plays a failing run live, which survives a reload, and a fix then holds", () =>
+async function open(page, script) {
+  await page.goto(`/lab#${fragmentOf(script)}`);
+  return workbench(page);
+}
+
+test("a failing run is drawn without a lab, and one press plays it live", () =>
   browser.visit({}, async (page) => {
-    const { result, editor, diagram, search } = await open(page, BROKEN);
-    await search();
-    await result.getByText("A run with 1 fault breaks “One charge per invoice”.").waitFor();
+    const labs = watchLabs(page);
+    const { editor, diagram, says } = await open(page, BROKEN);
+    await says(BREAKS);
+    await isDrawn(page);
+    await diagram.getByText("charged: $98").first().waitFor();
+    await assertAccessible(page, "a failing run");
+    assert.deepEqual([labs, await editor.inputValue(), await savedScenarios(page)], [[], BROKEN, []]);
+    await runAll(page);
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
-    const isBroken = () => page.getByTestId("stake").getByText("✕ Broken: One charge per invoice").waitFor();
-    await isBroken();
-    assert.match(await editor.inputValue(), /^step found-1 /m);
-    assert.match((await rowsIn(diagram)).join("\n"), /charge \$49/);
-    await page.waitForURL(/step=2/);
+    await new LessonPage(page).settled();
+    assert.match((await rowsIn(diagram)).join("\n"), /rule broken: One charge per invoice/);
+    assert.equal(await editor.inputValue(), BROKEN);
+  }));
+
+test("a fix holds and survives the earlier fault, also after a reload and for the recipient of its link", () =>
+  browser.visit({ permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {
+    const { editor, result, says, steps, press } = await open(page, BROKEN);
+    await says(BREAKS);
+    await editor.fill(FIXED);
+    await says(HOLDS);
+    await says("survives what broke the last version: a lost response.");
+    const run = await steps(/gets no response to its create request/);
+    await page.waitForURL(/step=3/);
     await page.reload();
-    await isBroken();
+    await says("survives what broke the last version: a lost response.");
+    await result.getByText("Details").click();
+    assert.match(
+      await result.innerText(),
+      /every order of 2 clients.*left out lost locks, duplicated.*runs its function again/s,
+    );
+    await press("Copy as Markdown");
+    const markdown = await until(() => page.evaluate(() => navigator.clipboard.readText()));
+    assert.match(
+      markdown,
+      /Before:.*breaks.*```mermaid.*```diff.*\n- +await stripe\.charge.*Verdict:.*holds.*3 faults.*It tried pauses/s,
+    );
 
-    await editor.fill((await editor.inputValue()).replace(FUNCTION, FIXED_JOB));
-    await search();
-    await result.getByText("The rule holds, within these bounds.").waitFor();
-    assert.match(await result.innerText(), /every order of 2 clients.*lost or late messages.*left out lost locks/s);
-    assert.equal(await editor.inputValue(), `model\n${FIXED}end model\n`);
-    await editor.fill(BROKEN);
-    await result.getByText("The rule holds").waitFor({ state: "hidden" });
+    await page.getByTestId("share").click();
+    const link = await until(() => page.getByTestId("link-text").inputValue());
+    await browser.visit({}, async (other) => {
+      await other.goto(link);
+      const recipient = workbench(other);
+      await recipient.says(HOLDS);
+      assert.equal(await recipient.editor.inputValue(), FIXED);
+      assert.equal(await recipient.steps(/found-1/), run);
+      await other.getByTestId("share").click();
+      await other.getByText("Export or embed").click();
+      assert.equal(await download(other, "Model file"), FIXED);
+    });
   }));
 
-test("a search keeps the user's own steps", () =>
+test("earlier versions have their verdict, a diff and their run, and can be restored", () =>
   browser.visit({}, async (page) => {
-    const { result, editor, search } = await open(page, BROKEN);
-    const own = `model\n${BROKEN}end model\n\nstep mine "My step"\n  A next\n`;
-    await editor.fill(own);
-    await search();
-    await result.getByText("breaks").waitFor();
-    assert.doesNotMatch(await editor.inputValue(), /My step/);
-    assert.ok((await savedScenarios(page)).some(([latest]) => latest === own));
-    await page.getByRole("button", { name: "Undo" }).click();
+    const { editor, says, press } = await open(page, BROKEN);
+    await says(BREAKS);
+    await editor.fill(FIXED);
+    await says(HOLDS);
+    await isDrawn(page);
+    await press("Versions");
+    const dialog = page.getByRole("dialog");
+    await dialog.getByRole("button", { name: BREAKS, pressed: true }).waitFor();
+    await dialog.locator("del", { hasText: "await stripe.charge(49)" }).waitFor();
+    const [before, now] = [0, 1].map((index) => dialog.locator(".version-runs > section").nth(index));
+    await before.getByText("rule broken").first().waitFor();
+    await now.getByText("create draft").first().waitFor();
+    await assertAccessible(page, "earlier versions");
+    await press("Restore that version");
+    await says(BREAKS);
+    assert.equal(await editor.inputValue(), BROKEN);
+  }));
+
+test("the user's titles stay beside the file through later searches, and their errors block none", () =>
+  browser.visit({}, async (page) => {
+    const { editor, diagram, says, steps, press } = await open(page, BROKEN);
+    await says(BREAKS);
+    await isDrawn(page);
+    await editor.fill((await steps(/A tries again/)).replace("A tries again", "The queue redelivers"));
+    await diagram.getByText("The queue redelivers").first().waitFor();
+    await button(page, "Model").click();
+    await until(async () => (await editor.inputValue()) === BROKEN);
+    await editor.fill(BROKEN.replace("A: bill", "C: bill"));
+    await diagram.getByText("B tries again").first().waitFor();
+    await says(BREAKS);
+    await press("Your run");
+    await says("of the steps");
+    await steps(/The queue redelivers/);
+  }));
+
+test("a script's own steps are never replaced, and acting on the search's run makes a copy", () =>
+  browser.visit({}, async (page) => {
+    const own = `title "Mine"\nmodel\n${BROKEN}end model\n\nstep mine "My step" # mine\n  A next\n`;
+    const { editor, diagram, says, press } = await open(page, own);
+    await says("That is the search's run. Below is your own.");
+    await press("The search's run");
+    await diagram.getByText("charged: $98").first().waitFor();
     assert.equal(await editor.inputValue(), own);
+    await page.getByTitle("Pause B before this line").first().click();
+    await until(async () => /found-2.*pause B/s.test(await editor.inputValue()));
+    await press("Undo");
+    await until(async () => (await editor.inputValue()) === own);
   }));
 
-test("a long search shows its progress, and Cancel leaves no verdict", () =>
+test("a long search dims the older run and shows its progress, and an edit or Cancel ends it", () =>
   browser.visit({}, async (page) => {
-    const reads = "  await invoice.read();\n".repeat(12);
-    const large = FIXED.replace("B: bill", "B: bill, C: bill").replace("  let draft", `${reads}  let draft`);
-    const { result, search } = await open(page, large);
-    await search();
-    await result.getByText(/states so far/).waitFor();
-    await result.getByRole("button", { name: "Cancel" }).click();
-    await result.getByText("The search was canceled, so it has no verdict.").waitFor();
-    await result.getByRole("button", { name: "Search for a failure" }).waitFor();
+    const { editor, result, says, press } = await open(page, BROKEN);
+    await says(BREAKS);
+    await editor.fill(LARGE);
+    await says(/states so far/);
+    assert.doesNotMatch(await result.innerText(), /breaks/);
+    await page.locator(".drawn[inert] > #stage").waitFor();
+    await editor.fill(BROKEN);
+    await says(BREAKS);
+    await editor.fill(LARGE);
+    await says(/states so far/);
+    await press("Cancel");
+    await says("The search was canceled, so it has no verdict.");
+    await press("Search again");
+    await says(/states so far/);
+  }));
+
+test("a fault's checkbox is recorded in the file, and a run outside the bounds overrules holds", () =>
+  browser.visit({}, async (page) => {
+    const { editor, says, steps, press } = await open(page, BROKEN);
+    await says(BREAKS);
+    await isDrawn(page);
+    await editor.fill(`${await steps(/found-2/)}  note "Twice"\n`);
+    await button(page, "Model").click();
+    for (const name of ["Pauses", "Lost or late messages", "Crashes"]) {
+      await page.getByRole("checkbox", { name }).uncheck();
+    }
+    await says(HOLDS);
+    assert.match(await editor.inputValue(), /rule, faults }.*\nfaults\(\["key-expiry", "slow-payment"\]\);\n$/s);
+    await press("Your run");
+    await says("This run breaks “One charge per invoice”.");
   }));
 
 test("a model that can't be searched says why", () =>
   browser.visit({}, async (page) => {
-    const { result, editor, search } = await open(page, BROKEN);
-    await editor.fill(BROKEN.replace("await invoice.read", "await invocie.read").replace("await stripe", "stripe"));
-    await search();
-    await page
-      .getByTestId("script-problem")
-      .getByText(/Line 10: .*did you mean `invoice`.*Line 12: .*put `await`/s)
-      .waitFor();
-    await editor.fill(BROKEN.replace(/^rule.*\n/m, ""));
-    await search();
-    await result.getByText("The model has no rule").waitFor();
-  }));
-
-test("a pause in a gap and the cards' Step buttons charge the invoice twice", () =>
-  browser.visit({}, async (page) => {
-    const { editor } = await open(page, BROKEN);
-    const press = async (name) => {
-      await page.getByRole("button", { name, disabled: false }).click();
-    };
-    await press("Pause A before line 12: charge");
-    await page.getByRole("region", { name: "Code" }).getByText("paused here").waitFor();
-    for (const verb of ["lock", "read", "charge"]) await press(`Step B: ${verb}`);
-    await page.getByRole("button", { name: "Step B: write" }).waitFor();
-    await page.getByRole("region", { name: "Diagram" }).getByRole("button", { name: "Resume A" }).click();
-    await press("Step A: charge");
-    await page.getByTestId("stake").getByText("✕ Broken: One charge per invoice").waitFor();
-    assert.match(await editor.inputValue(), /A continue to 12\n\s+pause A/);
+    const { says } = await open(page, BROKEN.replace(/^rule.*\n/m, ""));
+    await says("The model has no rule");
   }));
 
 const modeled = (name) =>
@@ -110,28 +195,27 @@ const modeled = (name) =>
 
 test("a request that timed out stays in flight across a reload, and charges twice when it is delivered", () =>
   browser.visit({}, async (page) => {
-    const { editor, diagram } = await open(page, modeled("look-up-then-charge"));
-    const press = (name) => page.getByRole("button", { name, disabled: false }).click();
+    const { editor, diagram, press } = await open(page, modeled("look-up-then-charge"));
+    await press("Your run");
     await press("Step worker: count");
-    await page.getByRole("tab", { name: "Faults" }).click();
+    await openFaults(page);
     await press(/^Hold worker's charge request/);
     await diagram.getByText("times out, still in flight").first().waitFor();
     await press(/^Run the rest of worker's job/);
     await page.getByRole("button", { name: "Step worker: done" }).waitFor();
     await page.waitForURL(/step=3/);
     await page.reload();
-    await page.getByRole("tab", { name: "Faults" }).click();
+    await openFaults(page);
     await press(/^Deliver worker's held request/);
-    await page.getByTestId("stake").getByText("✕ Broken: One charge").waitFor();
+    await diagram.getByText("rule broken: One charge").first().waitFor();
     assert.match((await rowsIn(diagram)).join("\n"), /late charge \$49/);
-    assert.match(await editor.inputValue(), /hold request from worker.*deliver request from worker/s);
+    await until(async () => /hold request from worker.*deliver request from worker/s.test(await editor.inputValue()));
   }));
 
 test("a rule that no run tested is inconclusive", () =>
   browser.visit({}, async (page) => {
-    const { result, search } = await open(page, modeled("charge-that-never-runs"));
-    await search();
-    await result.getByText("The search is inconclusive.").waitFor();
+    const { result, says } = await open(page, modeled("charge-that-never-runs"));
+    await says("The search is inconclusive.");
     assert.match(
       await result.innerText(),
       /No run tested “One charge”.*Line 9, await stripe.charge\(49\);, never ran/s,
@@ -139,18 +223,13 @@ test("a rule that no run tested is inconclusive", () =>
   }));
 
 test("a damaged download of the search says what to do, and the next search works", () =>
-  browser.visit({}, async (page) => {
-    const { result, search } = await open(page, BROKEN);
-    await result.waitFor();
-    await page
-      .context()
-      .route(/searcher.*\.wasm/, (route) => route.fulfill({ body: "damaged", contentType: "application/wasm" }), {
-        times: 1,
-      });
-    await search();
-    await result.getByText("The model checker failed to load. Check your connection, and try again.").waitFor();
-    await search();
-    await result.getByText("breaks").waitFor();
+  browser.visit({}, async (page, context) => {
+    const damaged = (route) => route.fulfill({ body: "damaged", contentType: "application/wasm" });
+    await context.route(/searcher.*\.wasm/, damaged, { times: 1 });
+    const { says, press } = await open(page, BROKEN);
+    await says("The model checker failed to load. Check your connection, and try again.");
+    await press("Search again");
+    await says(BREAKS);
   }));
 
 test("the card payment's lesson ends in the sandbox, where its function holds until it overwrites the stored ID", () =>
@@ -159,13 +238,10 @@ test("the card payment's lesson ends in the sandbox, where its function holds un
     await lesson.openAt((await publishedLesson("charge-a-card-once")).last);
     await lesson.runToEnd();
     await page.getByRole("link", { name: "Open your function in the sandbox" }).click();
-    const [result, editor] = [page.getByTestId("job-search"), page.getByTestId("script")];
-    const search = () => result.getByRole("button", { name: "Search for a failure" }).click();
-    await search();
-    await result.getByText("The rules hold, within these bounds.").waitFor();
+    const { editor, says } = workbench(page);
+    await says("The rules hold, within these bounds.");
     const script = await editor.inputValue();
     assert.equal(script.match(/^.*model$/gm).join(), "model,end model");
     await editor.fill(script.replace("{ where: { id: null } }", "{}"));
-    await search();
-    await result.getByText("breaks “One charge per invoice”").waitFor();
+    await says("breaks “One charge per invoice”");
   }));

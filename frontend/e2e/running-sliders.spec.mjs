@@ -80,7 +80,7 @@ test("a vertical swipe on a slider only scrolls, and Undo takes back a tap or a 
 
 test("the sandbox's slider stays in place while its result appears", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab");
+    await page.goto("/lab#table");
     const slider = page.getByRole("slider", { name: "Lock TTL" });
     await slider.focus();
     await page.evaluate(() => document.fonts.ready);

@@ -69,7 +69,7 @@ test("a cell of the table fills in after its run, keeps the focus, and survives 
       new RunningPage(page),
       page.getByRole("switch", { name: "Resend with an idempotency key" }),
     ];
-    await system.open("/lab");
+    await system.open("/lab#table");
     await system.button("One Durable Object, lost response: try").press("Enter");
     await system.button("One Durable Object, lost response: breaks").and(page.locator(":focus")).waitFor();
     await system.says("landed twice");

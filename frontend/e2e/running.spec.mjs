@@ -7,6 +7,7 @@ import { watchLabs } from "./faults.mjs";
 import { goBackAndReload } from "./history.mjs";
 import { assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { LAPTOP, PHONE, RunningPage, isOnScreen } from "./running-page.mjs";
+import { editorOf } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const OVERTAKEN = "#run=1.lock.100.A.B.A.halt-A.expire.B.B.B.B";
@@ -49,7 +50,7 @@ test("a resent request is drawn at once, and moves no lane", () =>
 
 test("a crashed coordinator leaves money in doubt until it restarts", () =>
   visit(PHONE, async (system) => {
-    await system.open("/lab");
+    await system.open("/lab#table");
     await system.button("Two-phase commit").tap();
     await system.button("Crash the coordinator after the decision").tap();
     await system.says("$30 is stuck in doubt");
@@ -75,7 +76,7 @@ test("a missing vote aborts after a countdown, by keyboard", () =>
 
 test("a press is acknowledged during a request, and a stopped run's lock keeps its TTL", () =>
   visit({}, async (system, page) => {
-    await system.open("/lab");
+    await system.open("/lab#table");
     const held = Promise.withResolvers();
     await page.route("**/acquire", held.resolve);
     await system.button("Step A: acquire").click();
@@ -102,12 +103,12 @@ test("a run's record serves a link, Undo, a reload and a script, and its next mo
     await system.says("is lost");
     assert.match(await system.badge.innerText(), /SIMULATED/);
     await page.getByRole("link", { name: "Edit as script" }).click();
-    assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
+    assert.match(await editorOf(page).inputValue(), /resume A/);
     // The link reloads the page. Until then, the script's own report has the same words.
-    await Promise.all([page.waitForEvent("load"), page.getByRole("link", { name: "Running system" }).click()]);
+    await Promise.all([page.waitForEvent("load"), page.getByRole("link", { name: "Table of fixes" }).click()]);
     await system.says("is lost");
     await goBackAndReload(page);
-    assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
+    assert.match(await editorOf(page).inputValue(), /resume A/);
     assert.equal(labs.length, 2);
     await system.open("/#run=1.lock.100.jump");
     await page.getByText("unknown move “jump”").waitFor();
@@ -205,7 +206,7 @@ test("a request from outside ends the run, instead of falsifying its verdict", (
 
 test("a script that is dropped on the running system opens in the sandbox", () =>
   visit({}, async (system, page) => {
-    await system.open("/lab");
+    await system.open("/lab#table");
     await page.evaluate(() => {
       const dataTransfer = new DataTransfer();
       dataTransfer.items.add(new File(['title "Mine"\nclients A'], "mine.txt"));

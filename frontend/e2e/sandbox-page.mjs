@@ -1,4 +1,4 @@
-// The sandbox's examples and command line.
+// The sandbox's editor, examples and saved scenarios.
 
 import { readFileSync } from "node:fs";
 import { deflateSync } from "node:zlib";
@@ -18,8 +18,55 @@ export function fragmentOf(script) {
 export const DEPOSIT = fragmentOf(readFileSync(new URL("../../lessons/scenes/deposit.txt", import.meta.url), "utf8"));
 
 /** @param {Page} page */
-export function toggleLibrary(page) {
+export function openLibrary(page) {
   return page.getByRole("button", { name: "Examples and saved" }).click();
+}
+
+/**
+ * The editor's tab that is in front, with the methods of a text field's locator.
+ * @param {Page} page
+ */
+export function editorOf(page) {
+  const field = page.locator(".editor [role=textbox]");
+  return {
+    field,
+    /** CodeMirror draws only the lines in view, so this asks for its document. */
+    inputValue: () => field.evaluate((it) => String(/** @type {any} */ (it).cmTile.view.state.doc)),
+    /** @param {string} text replaces everything, as a paste does */
+    async fill(text) {
+      await field.press("ControlOrMeta+a");
+      await field.evaluate((element, pasted) => {
+        const clipboardData = new DataTransfer();
+        clipboardData.setData("text/plain", pasted);
+        element.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+      }, text);
+    },
+  };
+}
+
+/**
+ * Waits until the diagram belongs to the text in the editor.
+ * @param {Page} page
+ */
+export const isDrawn = (page) => page.locator(".drawn:not([inert]) > #stage").waitFor();
+
+/**
+ * Plays all steps in a new lab.
+ * @param {Page} page
+ */
+export async function runAll(page) {
+  await isDrawn(page);
+  await page.getByTestId("play-all").click();
+}
+
+/**
+ * Opens the list of faults, unless it is open.
+ * @param {Page} page
+ */
+export async function openFaults(page) {
+  await isDrawn(page);
+  const button = page.getByTestId("break");
+  if ((await button.getAttribute("aria-expanded")) === "false") await button.click();
 }
 
 /**
@@ -30,9 +77,10 @@ export function toggleLibrary(page) {
 export async function openExample(page, title = "A lease with a ledger") {
   await page.goto("about:blank");
   await page.goto("/lab#scripts");
-  await toggleLibrary(page);
+  await openLibrary(page);
   await page.getByTestId("scenes").getByRole("button", { name: title }).click();
   await page.getByRole("heading", { level: 1, name: title }).waitFor();
+  await isDrawn(page);
 }
 
 /**
@@ -46,14 +94,15 @@ export async function selectFromMore(page, name) {
 }
 
 /**
- * Runs a single command.
+ * Types a step with one command at the end of the script.
  * @param {Page} page
  * @param {string} command
  */
-export async function enterCommand(page, command) {
-  await page.getByRole("tab", { name: "Commands" }).click();
-  await page.getByRole("textbox", { name: /^Command/ }).fill(command);
-  await page.keyboard.press("Enter");
+export async function addStep(page, command) {
+  const editor = editorOf(page);
+  const text = await editor.inputValue();
+  await editor.fill(`${text.trimEnd()}\n\nstep typed-${text.length} ""\n  ${command}\n`);
+  await isDrawn(page);
 }
 
 /**

@@ -7,7 +7,16 @@ import { test } from "node:test";
 import { entries } from "./faults.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 import { isUncovered } from "./rows.mjs";
-import { DEPOSIT, enterCommand, openExample, savedScenarios, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
+import {
+  DEPOSIT,
+  addStep,
+  editorOf,
+  openExample,
+  openFaults,
+  openLibrary,
+  runAll,
+  savedScenarios,
+} from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const SCRIPTS = `/lab#${DEPOSIT}`;
@@ -22,29 +31,29 @@ const outcome = (page, text) =>
 
 async function runScript(page, text) {
   await page.goto(SCRIPTS);
-  await page.getByTestId("script").fill(text);
-  await press(page, "Run all");
+  await editorOf(page).fill(text);
+  await runAll(page);
 }
 
-test("Undo takes back a fix and a recorded action", () =>
+test("Undo takes back a fix and a new step", () =>
   browser.visit({}, async (page) => {
     await openExample(page, /^A clock that jumps/);
     await press(page, "Fencing tokens");
     await outcome(page, "No damage");
     await assertAccessible(page, "a fix");
-    await enterCommand(page, "B read ledger balance");
+    await addStep(page, "B read ledger balance");
     await caption(page, "Client B reads balance = 120");
     await page.waitForURL(/step=4/);
     assert.equal((await saved(page)).length, 1);
     await press(page, "Undo");
     await outcome(page, "No damage");
-    assert.doesNotMatch((await saved(page))[0], /B read ledger balance\s+->/);
+    assert.doesNotMatch((await saved(page))[0], /step typed/);
     await press(page, "Undo");
     await outcome(page, "B's $20 is lost");
 
-    await toggleLibrary(page);
+    await openLibrary(page);
     await press(page, "Save the open scenario");
-    await page.getByText("The open scenario is saved").waitFor();
+    await page.getByTestId("own-scenes").getByText("On screen").waitFor();
     assert.match((await saved(page))[0], /clock A -20s/);
   }));
 
@@ -52,7 +61,7 @@ test("a released slider link runs live with its own durations", () =>
   browser.visit({}, async (page) => {
     const links = readFileSync(new URL("../core/src/analysis/what_if/released_links.txt", import.meta.url), "utf8");
     await page.goto(links.match(/^\/lab#.*/m)[0]);
-    await selectFromMore(page, "Run live");
+    await runAll(page);
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     await outcome(page, "B's $20 is lost");
     await page.locator("#stage svg").getByText("40 s skipped").first().waitFor();
@@ -61,6 +70,7 @@ test("a released slider link runs live with its own durations", () =>
 test("a scenario of your own is replayed without its safeguard, and with it again", () =>
   browser.visit({}, async (page) => {
     await openExample(page);
+    await openFaults(page);
     await entries(page, "Write with a stale token").click();
     await press(page, "Replay without fencing tokens");
     await outcome(page, "B's $20 is lost");
@@ -81,10 +91,10 @@ test("a script without a purpose offers a rule, which then judges its live run",
   browser.visit({}, async (page) => {
     await runScript(page, RETRY);
     await press(page, "Add a rule");
-    const editor = page.getByTestId("script");
+    const editor = editorOf(page);
     assert.match(await editor.inputValue(), /\nrule ".*" stripe.charged = 98 at end\n$/);
     await editor.fill(`${RETRY}rule "One charge" stripe.charged = $49 at end`);
-    await press(page, "Run all");
+    await runAll(page);
     await outcome(page, "Rule broken: One charge");
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     await caption(page, /^The response to App's update .* was lost.* is \$98/);
@@ -92,7 +102,7 @@ test("a script without a purpose offers a rule, which then judges its live run",
     await assertAccessible(page, "a broken rule");
 
     // A refund repairs the result, and a replay of the longer script agrees.
-    await enterCommand(page, "App apply stripe charged+=-49");
+    await addStep(page, "App apply stripe charged+=-49");
     const kept = page.getByTestId("stake").getByText("✓ One charge");
     await kept.waitFor();
     await page.waitForURL(/step=2/);
@@ -107,8 +117,8 @@ test("a failed assertion and a failed command name their lines", () =>
       .getByText(/Line 7: Field charged/)
       .first()
       .waitFor();
-    await page.getByTestId("script").fill(`${RETRY}\nresume App`);
-    await press(page, "Run all");
+    await editorOf(page).fill(`${RETRY}\nresume App`);
+    await runAll(page);
     await page
       .getByText(/Line 8: /)
       .first()
@@ -119,7 +129,7 @@ test("quotes and backticks stay as they were typed", () =>
   browser.visit({}, async (page) => {
     await runScript(page, 'title "The ""safe"" lock"\nclients A\nlease l\nstep s "S"\nA acquire l ttl=1h');
     await page.getByRole("heading", { name: 'The "safe" lock' }).waitFor();
-    await enterCommand(page, 'A force-release l token=1 reason="one `two` three `"');
+    await addStep(page, 'A force-release l token=1 reason="one `two` three `"');
     await caption(page, "one `two` three `");
   }));
 
@@ -138,29 +148,13 @@ test("a script that is too long for a link says so, reloads, and opens from its 
     await page.getByRole("heading", { name: "Long" }).waitFor();
   }));
 
-test("a scenario opens at its title and its first step, and a fault keeps the script in view", () =>
+test("on a laptop, a fault's result and its replays are in view beside the list of faults", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
-    const startsAtFirstStep = () =>
-      page.waitForFunction(() => {
-        const [frame, step] = [".editor", ".script-step"].map((it) =>
-          document.querySelector(it)?.getBoundingClientRect(),
-        );
-        return step?.top >= frame?.top && step.top < frame.top + step.height;
-      });
-    await page.goto(`/lab#${DEPOSIT}`);
-    await startsAtFirstStep();
-    await page.getByRole("tab", { name: "All controls" }).click();
-    await page.waitForFunction(isUncovered, await page.getByRole("group", { name: "Next response" }).elementHandle());
-
-    await openExample(page, "An overdraft");
-    await page.waitForFunction(isUncovered, await page.getByRole("heading", { level: 1 }).elementHandle());
-    await startsAtFirstStep();
-
     await openExample(page, "A deposit");
-    await press(page, "Choose a fault");
+    await openFaults(page);
     await entries(page, "Write with a stale token").click();
     await page.getByRole("group", { name: "Choose the next fault" }).waitFor();
-    for (const name of ["Replay without fencing tokens", "Run all"]) {
+    for (const name of ["Replay without fencing tokens", "Run again"]) {
       await page.waitForFunction(isUncovered, await page.getByRole("button", { name }).elementHandle());
     }
   }));

@@ -3,19 +3,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { until } from "../../worker/tests/support.mjs";
 import { entries, watchLabs } from "./faults.mjs";
 import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { LAPTOP } from "./running-page.mjs";
 import {
   DEPOSIT,
-  enterCommand,
+  editorOf,
   fillStorage,
   fragmentOf,
   openExample,
+  openFaults,
+  openLibrary,
+  runAll,
   savedScenarios,
   selectFromMore,
-  toggleLibrary,
 } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
@@ -26,6 +28,7 @@ const press = (page, name) => page.getByRole("button", { name }).click();
 const saved = async (page) => (await savedScenarios(page)).map(([latest]) => latest);
 
 async function run(page, title) {
+  await openFaults(page);
   await entries(page, title).click();
   await new LessonPage(page).ready();
 }
@@ -49,7 +52,7 @@ test("a shared link creates no lab until the visitor acts, and the More menu swi
     await badge(page, "simulated");
     await run(page, "Crash the ledger");
     assert.equal(labs.length, 1);
-    await selectFromMore(page, "Run live");
+    await selectFromMore(page, "Switch to a live lab");
     await badge(page, "live");
     await caption(page, /crashes and stays down/);
   }));
@@ -73,13 +76,11 @@ for (const [cause, error, respond, explanation] of [
     }));
 }
 
-test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
+test("a coordinator can be crashed and restarted from the list of faults", () =>
   browser.visit({}, async (page) => {
-    await page.goto(`/lab#${DEPOSIT}`);
-    await press(page, "New scenario");
-    await press(page, /^Account /);
-    await press(page, /^Account /);
-    await page.getByRole("tab", { name: "Faults" }).click();
+    await page.goto(
+      `/lab#${fragmentOf("clients A\naccount alice bob\nA open alice balance=100\nA open bob balance=100")}`,
+    );
     await run(page, "Crash the coordinator before Bob");
     await caption(page, /Bob voted yes/);
     await run(page, "Restart");
@@ -96,11 +97,13 @@ test("two tabs that edit one scenario keep both versions", () =>
     const second = await context.newPage();
     await second.goto(page.url());
     await run(second, "Crash the ledger");
-    await toggleLibrary(page);
+    await page.keyboard.press("Escape");
+    await openLibrary(page);
     await page.getByTestId("own-scenes").getByText("Crash the ledger").waitFor();
+    await page.keyboard.press("Escape");
     await second.close();
     await run(page, "Pause A until");
-    await page.getByText("Another tab changed this scenario").waitFor();
+    await page.getByText("another tab changed the original").waitFor();
     const steps = (await saved(page)).map((script) => script.match(/(?<=^step \S+ ")\w+/gm));
     assert.deepEqual(steps, [
       ["Lose", "Pause"],
@@ -108,12 +111,11 @@ test("two tabs that edit one scenario keep both versions", () =>
     ]);
   }));
 
-test("a rejected command keeps the later steps, and a command in the middle makes a copy", () =>
+test("an action in the middle of a script makes a copy", () =>
   browser.visit({}, async (page) => {
-    const enter = (command) => enterCommand(page, command);
     await openExample(page);
     await page.waitForURL(/step=0/);
-    await enter("pause A");
+    await press(page, "Pause A");
     await page.waitForURL(/step=1/);
     await run(page, "Crash the ledger");
     await page.waitForURL(/step=2/);
@@ -121,67 +123,62 @@ test("a rejected command keeps the later steps, and a command in the middle make
 
     await page.goto(page.url().replace("step=2", "step=1"));
     await page.getByText("You are at step 1 of 2").waitFor();
-    await enter("resume B");
-    await page.getByText("B is not paused").waitFor();
-    assert.deepEqual(await saved(page), [original]);
-    await enter("pause B");
-    await page.getByText("You are now editing a copy").waitFor();
+    await press(page, "Pause B");
+    await page.getByText("Saved as a copy").waitFor();
     const [copy, kept] = await saved(page);
     assert.deepEqual(kept, original);
     assert.match(copy, /pause A\s+step .*\s+pause B\s*$/);
   }));
 
-test("a typed script survives a reload, and Undo finds it even after it is discarded", () =>
+test("a script with an error survives a reload, and so does Undo", () =>
   browser.visit({}, async (page) => {
+    const editor = editorOf(page);
     await page.goto(`/lab#${DEPOSIT}`);
-    await page.waitForURL(/step=2/);
-    await page.getByTestId("script").fill("clients A # unfinished\nlea");
+    const original = await editor.inputValue();
+    await editor.field.press("ControlOrMeta+End");
+    await page.keyboard.type("lea");
     await page.reload();
-    assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
-    await press(page, "Discard changes");
-    await page.reload();
-    assert.match(await page.getByTestId("script").inputValue(), /lease lock/);
+    assert.equal(await editor.inputValue(), `${original}lea`);
+    await page.getByTestId("script-problem").getByText("Line").waitFor();
     await press(page, "Undo");
-    await page.getByText("Your changes haven't run yet").waitFor();
-    assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
+    await until(async () => (await editor.inputValue()) === original);
   }));
 
-test("Undo brings back typed text after every action that replaces it", () =>
+test("Undo brings back replaced text on its first press, also after Ctrl+Z", () =>
   browser.visit({}, async (page) => {
-    const [editor, command] = [page.getByLabel("Scenario script"), page.getByRole("textbox", { name: /^Command/ })];
-    const shows = async (field, text) =>
-      page.waitForFunction(([it, value]) => it.value === value, [await field.elementHandle(), text]);
+    const editor = editorOf(page);
+    const shows = (text) => until(async () => (await editor.inputValue()) === text, text);
     await page.goto(`/lab#${DEPOSIT}`);
-    await page.waitForURL(/step=2/);
-    for (const button of ["Discard changes", "New scenario"]) {
-      const text = `clients A # before ${button}`;
-      await editor.fill(text);
-      await press(page, button);
-      await page.getByText("Your changes haven't run yet").waitFor({ state: "hidden" });
-      await press(page, "Undo");
-      await shows(editor, text);
-    }
-    await editor.fill("newer");
+    await editor.fill("clients A # mine");
+    await press(page, "New model");
+    await page.getByRole("heading", { name: "New model" }).waitFor();
     await press(page, "Undo");
-    await shows(editor, "clients A # before New scenario");
-    assert.ok((await savedScenarios(page)).flat().includes("newer"), "what Undo takes back is a version");
+    await shows("clients A # mine");
 
-    await page.getByRole("tab", { name: "Commands" }).click();
-    await command.fill("A acquire lo");
-    await press(page, /^pause A/);
-    await shows(command, "pause A");
+    await editor.fill("clients B");
+    // Moving the cursor ends the editor's own undo step.
+    for (const key of ["Home", "End"]) await editor.field.press(key);
+    await page.keyboard.type(" C");
+    await shows("clients B C");
+    await page.keyboard.press("ControlOrMeta+z");
+    await shows("clients B");
     await press(page, "Undo");
-    await shows(command, "A acquire lo");
+    await shows("clients B C");
+    await press(page, "Undo");
+    await shows("clients B");
+    await press(page, "Undo");
+    await shows("clients A # mine");
+    assert.ok((await savedScenarios(page)).flat().includes("clients B"), "what Undo takes back is a version");
   }));
 
 test("a comment outlasts a run, a recorded fault and a reload", () =>
   browser.visit({}, async (page) => {
-    const editor = page.getByLabel("Scenario script");
+    const editor = editorOf(page);
     await page.goto(`/lab#${DEPOSIT}`);
     await page.waitForURL(/step=2/);
     const typed = `${await editor.inputValue()}  A read ledger balance # why\n`;
     await editor.fill(typed);
-    await press(page, "Run all");
+    await runAll(page);
     await page.locator("#stage svg").getByText("read: $120").waitFor();
     await run(page, "Lose a response");
     await page.waitForURL(/step=3/);
@@ -190,22 +187,6 @@ test("a comment outlasts a run, a recorded fault and a reload", () =>
     await page.waitForURL(/step=2/);
     await page.reload();
     assert.equal(await editor.inputValue(), typed);
-    assert.ok(await page.getByText("Your changes haven't run yet").isHidden());
-  }));
-
-test("a laptop shows the faults beside an editor of whole lines", () =>
-  browser.visit(LAPTOP, async (page) => {
-    await page.goto(`/lab#${DEPOSIT}`);
-    await page.waitForURL(/step=2/);
-    const footer = await page.getByRole("button", { name: "Run all" }).boundingBox();
-    const last = await entries(page, "Lose a response").boundingBox();
-    assert.ok(last.y + last.height < footer.y);
-    await run(page, "Write with a stale token");
-    await page.waitForFunction(() => {
-      const editor = document.querySelector(".editor");
-      const line = parseFloat(getComputedStyle(editor).lineHeight);
-      return editor.scrollTop > 10 * line && editor.scrollTop % line === 0 && editor.clientHeight % line === 0;
-    });
   }));
 
 test("a full storage is reported, and only the user erases a scenario", () =>
@@ -221,13 +202,14 @@ test("a full storage is reported, and only the user erases a scenario", () =>
       .getByTestId("not-saved")
       .getByText(/storage is full/)
       .waitFor();
-    assert.ok(await page.getByTestId("saved").isHidden());
+    assert.equal(await page.getByTestId("saved").innerText(), "");
     assert.deepEqual(await old(), list);
 
+    await page.getByTestId("break").click();
     const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
-    await press(page, "New scenario");
+    await press(page, "New model");
     await dismissed;
-    await toggleLibrary(page);
+    await openLibrary(page);
     page.once("dialog", (dialog) => dialog.accept());
     await press(page, /^Delete Old 0$/);
     await page.getByTestId("not-saved").waitFor({ state: "detached" });
@@ -243,6 +225,7 @@ test("a fault that is pressed during a step says that it is queued, and then run
     await new LessonPage(page).startOver();
     await new LessonPage(page).ready();
     await page.getByTestId("next").click();
+    await openFaults(page);
     const write = await held.promise;
     await entries(page, "Crash the ledger").click();
     const notice = page.getByText("Your action is queued");
@@ -274,7 +257,7 @@ test("a simulation that takes long shows its progress and the editor, and can be
   browser.visit({}, async (page) => {
     await page.goto(`/lab#${fragmentOf(`time held\n${LEASED}A watchdog l\n${"wait 10min\n".repeat(1_000)}`)}`);
     await page.getByText(/Simulating… [\d,]+ events so far/).waitFor();
-    assert.ok(await page.getByTestId("script").isVisible());
+    assert.ok(await editorOf(page).field.isVisible());
     await press(page, "Cancel");
     await page.getByRole("alert").getByText("The run stopped. You canceled it.").waitFor();
     assert.equal(await page.getByText("Simulating…").count(), 0);

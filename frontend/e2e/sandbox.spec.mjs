@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 
+import { until } from "../../worker/tests/support.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
-import { inView } from "./presenting.mjs";
-import { DEPOSIT, enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
+import { DEPOSIT, addStep, editorOf, fragmentOf, openExample, openLibrary, runAll, selectFromMore } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -20,7 +20,7 @@ class Workbench {
   constructor(page) {
     this.page = page;
     this.title = page.getByTestId("scene-title");
-    this.script = page.getByTestId("script");
+    this.script = editorOf(page);
     this.stage = page.getByRole("region", { name: "Diagram" });
     this.unreadable = page.getByTestId("unreadable");
   }
@@ -33,7 +33,7 @@ class Workbench {
 
   /** Types what happens next, and waits for what is said of it. */
   async act(line, said) {
-    await enterCommand(this.page, line);
+    await addStep(this.page, line);
     await this.says(said);
   }
 
@@ -66,10 +66,10 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await selectFromMore(page, "Simulate");
     await bench.act("A acquire orders ttl=10min", /with token 1/);
     await bench.act("A claim ledger", /claims the ledger/);
-    await page.getByRole("tab", { name: "Add a node" }).click();
-    await page.getByRole("button", { name: "Client Sends requests" }).click();
+    await bench.script.fill((await bench.script.inputValue()).replace("clients A B", "clients A B C"));
     await page.getByRole("button", { name: /^client C/ }).waitFor();
-    await bench.act("pause A", /A pauses/);
+    await bench.stage.getByRole("button", { name: "Pause A" }).click();
+    await bench.says(/A pauses/);
     await page.getByRole("button", { name: /^Lock service:/ }).click();
     await page.getByRole("button", { name: "Skip to expiry" }).click();
     await page.getByRole("button", { name: /^Lock service: free/ }).waitFor();
@@ -79,7 +79,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await bench.act("A write ledger balance=5", /rejected/);
     await assertAccessible(page, "a scene");
 
-    assert.match(await bench.script.inputValue(), /pause A\n {2}wait until orders expires\n {2}C acquire orders ttl=10min\n {4}-> granted/);
+    assert.match(await bench.script.inputValue(), /pause A\n {2}wait until orders expires\n/);
     await assertAccessible(page, "its script");
     const link = await bench.link();
     assert.ok(link.length < 600, `${link.length} characters`);
@@ -97,8 +97,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
       const file = await bench.save(kind, folder);
       await bench.open();
       await page.getByLabel("Import a file").setInputFiles(file);
-      await page.waitForFunction(() => document.querySelector("[data-testid=script]").value.includes("clients A B C"));
-      if (kind === "script") await page.getByTestId("play-all").click();
+      await until(async () => (await bench.script.inputValue()).includes("clients A B C"));
       await bench.says(/with token 1 is rejected/);
     }
     const recording = await bench.save("recording", folder);
@@ -130,7 +129,7 @@ test("a script that was opened with a mistake can be mended in its place", () =>
     await page.getByLabel("Import a file").setInputFiles({ name: "good.txt", mimeType: "text/plain", buffer: Buffer.from('title "Good"') });
     await bench.title.getByText("Good").waitFor();
     assert.match(await bench.script.inputValue(), /^title "Good"/);
-    assert.equal(await page.getByTestId("script-problem").count(), 0);
+    assert.equal(await page.getByTestId("script-problem").innerText(), "");
     await page.getByRole("button", { name: "Undo" }).click();
     assert.match(await bench.script.inputValue(), /leese orders/);
     await bench.open(FIRST_LINK);
@@ -153,7 +152,7 @@ test("a link of any release opens, and one that was cut or is of a later one say
       assert.match(await bench.unreadable.innerText(), says);
     }
     await page.getByRole("button", { name: "Start a new scenario" }).click();
-    await page.getByRole("heading", { level: 1, name: "Sandbox" }).waitFor();
+    await bench.title.getByText("A job ran twice").waitFor();
   }));
 
 test("each lesson's scene is in a link that no chat cuts off", () =>
@@ -178,15 +177,14 @@ test("a mistake in a script is told at its line, and a script from a word proces
     const bench = new Workbench(page);
     await bench.open();
     await bench.script.fill("clients A\nlease orders\n\nstep one \"A asks\"\n  A acquire order ttl=2s\n");
-    await page.getByRole("button", { name: "Step through" }).click();
     const problem = page.getByTestId("script-problem");
-    assert.match(await problem.innerText(), /Line 5: order is not a declared lease: use orders, or declare it above the first step with `lease order`/);
-    const selected = await bench.script.evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd));
-    assert.equal(selected, "  A acquire order ttl=2s");
+    await problem.getByText("Line 5").waitFor();
+    assert.match(await problem.innerText(), /Line 5: order is not a declared lease: use orders, or declare it above the first step with lease order/);
+    assert.equal((await page.locator(".cm-lintRange-error").allTextContents()).join(""), "A acquire order ttl=2s");
     await bench.script.fill("Clients A\r\nLease orders\r\n\tRules orders repaired\r\nStep one “A asks <b>loudly</b>”\r\n A Acquire orders TTL=2s");
-    await page.getByTestId("play-all").click();
+    await runAll(page);
     await bench.says(/token 1/);
-    assert.equal(await problem.count(), 0);
+    assert.equal(await problem.innerText(), "");
     // What somebody has written is text, and nothing else.
     assert.equal(await page.locator("b", { hasText: "loudly" }).count(), 0);
     assert.ok(await page.getByRole("button", { name: "A asks <b>loudly</b>" }).count() > 0);
@@ -203,14 +201,14 @@ step one "A, and then B"
   A acquire orders ttl=1h
   wait until orders expires
   B acquire orders ttl=1h`);
-    await page.getByTestId("play-all").click();
+    await runAll(page);
     await bench.says("The lease is granted to client B for 60 min with token 2.");
     await page.getByText("This script waits for 1 h, which only the simulator can skip.").waitFor();
     // Whoever does something else at an earlier step tells another story, and keeps this one.
     await new LessonPage(page).startOver();
-    await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);
-    await page.getByText("You are now editing a copy").waitFor();
-    await toggleLibrary(page);
+    await bench.stage.getByRole("button", { name: "Pause B" }).click();
+    await page.getByText("Saved as a copy").waitFor();
+    await openLibrary(page);
     assert.equal(await page.getByTestId("own-scenes").getByRole("button", { name: /^Delete / }).count(), 1);
   }));
 
@@ -220,11 +218,10 @@ test("an example opens without a lab, and can run live", () =>
     const labs = [];
     page.on("request", (request) => labs.push(...(request.url().endsWith("/api/labs") ? [request.method()] : [])));
     await openExample(page, "A paused holder, without fencing");
-    await page.getByRole("paragraph").getByText("its late write erases B's deposit").waitFor();
     await bench.says(/\$20 is lost/);
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);
     assert.deepEqual(labs, []);
-    await selectFromMore(page, "Run live");
+    await runAll(page);
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     assert.deepEqual(labs, ["POST"]);
     await bench.says(/\$20 is lost/);
@@ -292,40 +289,15 @@ test("progress is taken to another browser, and lowers nothing there", () =>
     rmSync(folder, { recursive: true });
   }));
 
-test("a newcomer finds help, a long enough lease, Share, and the page for their own client", () =>
-  browser.visit({}, async (page) => {
+test("a card's menu asks for a lease that is long enough, and breaks and heals a coordinator", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     const bench = new Workbench(page);
     await openExample(page);
-    await page.getByRole("tab", { name: "Commands" }).click();
-    const help = page.getByRole("region", { name: "Example commands" });
-    await help.getByText("A claim ledger").waitFor();
-    assert.doesNotMatch(await help.innerText(), /clients A B/);
-    await assertAccessible(page, "help");
     await bench.stage.getByRole("button", { name: /^client A/ }).click();
     await page.getByRole("button", { name: /^Acquire/ }).first().click();
     await bench.says(/60 s/);
-    await page.getByTestId("share").click();
-    await page.getByRole("dialog").getByTestId("link-text").waitFor();
-    await page.keyboard.press("Escape");
-    await page.getByRole("main").getByRole("link", { name: "connect your client" }).click();
-    await page.getByRole("main").getByRole("link", { name: "sandbox" }).click();
-    await page.getByRole("heading", { level: 1, name: "Sandbox" }).waitFor();
-  }));
 
-test("a new scenario opens at Add a node, and a coordinator that is added there can be broken and healed", () =>
-  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
-    const bench = new Workbench(page);
-    await page.goto(`/lab#${DEPOSIT}`);
-    await page.getByRole("button", { name: "New scenario" }).click();
-    await page.getByTestId("next").getByText("Add a node").waitFor();
-    await inView(page.getByRole("button", { name: /^Lock service Grants/ }));
-    for (const [label, node] of [["Account", /^\w* ?alice/i], ["Account", /^\w* ?bob/i], ["Coordinator", /^coordinator/i]]) {
-      await page.getByRole("tabpanel").getByRole("button", { name: new RegExp(`^${label} `) }).click();
-      await bench.stage.getByRole("button", { name: node, expanded: false }).waitFor();
-    }
-    await page.getByRole("button", { name: "Choose a fault" }).click();
-    await page.getByRole("tabpanel", { name: "Faults" }).locator("button:focus").waitFor();
-
+    await bench.open(fragmentOf('clients App\naccount alice bob\ntransaction t\nstep s "S"\nApp open alice balance=100\nApp open bob balance=100\nApp run t alice-30 bob+30'));
     await bench.stage.getByRole("button", { name: /^coordinator/i, expanded: false }).click();
     const menu = page.getByTestId("menu");
     await menu.getByRole("button", { name: "Heal", disabled: true }).waitFor();
@@ -335,43 +307,4 @@ test("a new scenario opens at Add a node, and a coordinator that is added there 
     await menu.getByText("down · faults active").waitFor();
     await menu.getByRole("button", { name: "Heal" }).click();
     await menu.getByRole("button", { name: "Heal", disabled: true }).waitFor();
-  }));
-
-test("a field that is focused right after its tab keeps the focus", () =>
-  browser.visit({}, async (page) => {
-    await openExample(page);
-    const tab = page.getByRole("tab", { name: "Commands" });
-    // Both happen before the next paint, as they can on a busy page.
-    await tab.evaluate(async (element) => {
-      const frame = () => new Promise(requestAnimationFrame);
-      await frame();
-      element.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 1 }));
-      await frame();
-      document.querySelector("#panel-commands input").focus();
-      await frame().then(frame).then(frame);
-    });
-    await page.keyboard.type("pause A\n");
-    await new Workbench(page).says(/A pauses/);
-  }));
-
-test("an example command uses the open scenario's names, and fills the field", () =>
-  browser.visit({}, async (page) => {
-    const bench = new Workbench(page);
-    await bench.open();
-    await page.getByRole("tab", { name: "Commands" }).click();
-    await page.getByRole("button", { name: /^A acquire lock ttl=2s Asks/ }).click();
-    await page.keyboard.press("Enter");
-    await bench.says(/with token 3/);
-  }));
-
-test("a double click on Run reports no error for the field that it has emptied", () =>
-  browser.visit({}, async (page) => {
-    const bench = new Workbench(page);
-    await bench.open();
-    await page.getByRole("tab", { name: "Commands" }).click();
-    const field = page.getByLabel("Command to run");
-    await field.fill("A acquire lock ttl=30s");
-    await page.getByRole("button", { name: "Run", exact: true }).dblclick();
-    await bench.says(/with token 3/);
-    assert.equal(await field.getAttribute("aria-invalid"), "false");
   }));

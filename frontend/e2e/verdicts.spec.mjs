@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { chooseNode, entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
-import { openExample } from "./sandbox-page.mjs";
+import { openExample, openFaults } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
@@ -54,12 +54,15 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
   browser.visit({}, async (page) => {
     await open(page, "/lab");
     const setFencing = async (name) => {
-      await page.getByRole("tab", { name: "All controls" }).click();
+      await openFaults(page);
+      await page.getByRole("button", { name: "All controls" }).click();
       await chooseNode(page, "Ledger");
       await page.getByRole("group", { name: "Fencing" }).getByRole("button", { name }).click();
-      await page.getByRole("tab", { name: "Faults" }).click();
+      await page.getByRole("button", { name: "All controls" }).click();
     };
     // The command takes its turn before its code has loaded, so the next press cannot overtake it.
+    await openFaults(page);
+    await entries(page, STALE).waitFor();
     const download = Promise.withResolvers();
     await page.route("**/*.wasm*", (route) => download.promise.then(() => route.continue()));
     await page.route("**/api/labs/**", (route) => download.promise.then(() => route.continue()));

@@ -4,10 +4,13 @@
 
 use std::rc::Rc;
 
+use frontend_core::workbench::findings::{Answer, Subject};
+use frontend_core::workbench::printout::{self, Printout};
 use futures_util::future::LocalBoxFuture;
 use protocol::trace::TraceEvent;
 use protocol::trial;
 use script::runner::Runner;
+use script::search::Request;
 use wasm_bindgen::prelude::*;
 
 use crate::chunks::load;
@@ -29,6 +32,38 @@ pub async fn play(script: String, variant: String) -> Result<Vec<String>, JsErro
 #[wasm_bindgen]
 pub async fn judge(log: String) -> Result<String, JsError> {
     load!(tools, verdict => fn(&str) -> Result<String, JsError>).await?(&log)
+}
+
+/// Returns what to search in a file: a JSON list with the searcher's request for each variant that has
+/// jobs. Fails with the file's errors, one on each line.
+#[wasm_bindgen(js_name = searchRequests)]
+pub async fn search_requests(path: String, text: String) -> Result<String, JsError> {
+    crate::compiler::load().await;
+    load!(tools, requests => fn(&str, &str) -> Result<String, JsError>).await?(&path, &text)
+}
+
+/// Returns the [`Printout`] of the searcher's last message for a request. All three are JSON.
+#[wasm_bindgen(js_name = printSearch)]
+pub async fn print_search(
+    path: String,
+    request: String,
+    message: String,
+) -> Result<String, JsError> {
+    load!(tools, print => fn(&str, &str, &str) -> Result<String, JsError>).await?(
+        &path, &request, &message,
+    )
+}
+
+fn requests(path: &str, text: &str) -> Result<String, JsError> {
+    let subjects = printout::subjects(path, text).map_err(|problem| JsError::new(&problem))?;
+    let requests = subjects.iter().map(|subject| serde_json::to_string(&subject.request(None)));
+    Ok(serde_json::to_string(&requests.collect::<Result<Vec<_>, _>>()?)?)
+}
+
+fn print(path: &str, request: &str, message: &str) -> Result<String, JsError> {
+    let Request { script: file, variant, .. } = protocol::json::from_str(request)?;
+    let printout = Printout::new(path, &Subject { file, variant }, &Answer::from_json(message));
+    Ok(serde_json::to_string(&printout)?)
 }
 
 fn verdict(log: &str) -> Result<String, JsError> {

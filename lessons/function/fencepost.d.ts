@@ -59,6 +59,14 @@ declare module "fencepost" {
     readonly status: "requires_confirmation" | "processing" | "succeeded";
   }
 
+  /** What a rule can read of a provider. Any other field counts the calls of that action. */
+  export interface Totals extends Readonly<Record<string, number>> {
+    /** How many charges it has made. */
+    readonly charges: number;
+    /** Their sum, in dollars. */
+    readonly charged: number;
+  }
+
   export interface RuleOptions {
     /** The rule applies only while this is true. */
     when?: () => boolean;
@@ -66,6 +74,7 @@ declare module "fencepost" {
     atEnd?: boolean;
   }
 
+  /** A model that names none gets pause, lost-message, crash, key-expiry, slow-payment. */
   export type Fault = "pause" | "lost-message" | "crash" | "key-expiry" | "slow-payment" | "lost-lock" | "duplicate" | "outage";
 
   export interface Lease {
@@ -148,7 +157,7 @@ declare module "fencepost" {
   }
 
   /** A third party's API, which takes no fencing tokens. */
-  export function provider(): Provider & Readonly<Record<string, number>>;
+  export function provider(): Provider & Totals;
 
   /** Declares clients. After an uncaught error or a crash, each runs again, unless `retry` is false. */
   export function clients(functions: Record<string, () => unknown>, options?: { retry?: boolean }): void;

@@ -1,4 +1,4 @@
-//! The sandbox's examples. Each is a script that sets up a situation to explore.
+//! The sandbox's examples: models of bugs with their fixes, and scripts that set up a situation to explore.
 
 use script::{Script, parse};
 
@@ -12,8 +12,35 @@ pub const PAUSED_HOLDER: &str = include_str!("../scenes/paused-holder.txt");
 pub const TWO_TRANSFERS: &str = include_str!("../scenes/two-transfers.txt");
 /// A leader election between two clients.
 pub const TWO_ELECTORS: &str = include_str!("../scenes/two-electors.txt");
-/// Clients, but no objects.
-const EMPTY: &str = include_str!("../scenes/empty.txt");
+/// The model that a new scenario starts with.
+pub const STARTER: &str = include_str!("../scenes/models/starter.ts");
+
+/// A model of a bug. Its first two lines are comments, with its title and what it does.
+pub struct Example {
+    /// The model.
+    pub broken: &'static str,
+    /// The same, changed so that its rules hold.
+    pub fixed: &'static str,
+}
+
+macro_rules! examples {
+    ($($name:literal),*) => {
+        [$(Example {
+            broken: include_str!(concat!("../scenes/models/", $name, ".ts")),
+            fixed: include_str!(concat!("../scenes/models/", $name, ".fixed.ts")),
+        }),*]
+    };
+}
+
+/// In menu order. The sandbox opens on the first.
+pub const MODELS: [Example; 6] = examples!(
+    "job-ran-twice",
+    "oversold",
+    "lost-webhook",
+    "stale-cache",
+    "stale-leader",
+    "stuck-flag"
+);
 
 /// Every example's script and description, in menu order.
 const EXAMPLES: &[(&str, &str)] = &[
@@ -24,8 +51,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ),
     (
         include_str!("../scenes/deposit.txt"),
-        "Two clients take turns, as the script says. Choose a fault to add it, or edit a request \
-         and select Run all.",
+        "Two clients take turns, as the script says. Choose a fault to add it, or edit a request.",
     ),
     (
         include_str!("../scenes/no-fence.txt"),
@@ -57,7 +83,6 @@ const EXAMPLES: &[(&str, &str)] = &[
         "Alice spends money that she has promised to a transfer, which then commits.",
     ),
     (LEASE, "Two clients, a lock service and a fenced ledger. You write the steps."),
-    (EMPTY, "Only two clients. You add the Durable Objects and the steps."),
 ];
 
 /// Every example, with what it shows or what to do next.
@@ -68,11 +93,6 @@ pub fn described_scenarios() -> impl Iterator<Item = (Script, &'static str)> {
 /// Every example, in menu order.
 pub fn all_scenarios() -> impl Iterator<Item = Script> {
     described_scenarios().map(|(script, _)| script)
-}
-
-/// The example that starts a new scenario.
-pub fn new_scenario() -> Script {
-    example(EMPTY)
 }
 
 fn example(text: &str) -> Script {

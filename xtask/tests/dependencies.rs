@@ -118,8 +118,9 @@ fn lessons_adds_no_dependencies_to_script() {
 }
 
 #[test]
-fn the_front_ends_core_adds_only_a_url_decoder() {
-    let own = &["form_urlencoded", "lessons", "model-checker", "percent-encoding", "room"];
+fn the_front_ends_core_adds_only_a_url_decoder_and_a_diff() {
+    let own =
+        &["form_urlencoded", "lessons", "model-checker", "percent-encoding", "room", "similar"];
     check_beyond("script", "frontend-core", &[own]);
 }
 

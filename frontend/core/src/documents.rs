@@ -8,6 +8,7 @@
 //! typing it.
 
 mod document;
+mod files;
 mod library;
 pub mod plan_sync;
 mod release_0_2;
@@ -17,6 +18,7 @@ mod tests;
 use serde::{Deserialize, Serialize};
 
 pub use document::{Document, Edit, Fork};
+pub use files::{Files, Part};
 pub use library::{Library, Listed};
 
 /// The number of versions that a document keeps.

@@ -8,6 +8,7 @@
 #[cfg(any(test, feature = "test-logs"))]
 mod testing;
 
+pub mod workbench;
 mod workshop;
 pub mod export;
 mod analysis;

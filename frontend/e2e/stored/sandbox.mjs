@@ -1,6 +1,6 @@
 // Opens a sample in the sandbox.
 
-import { toggleLibrary } from "../sandbox-page.mjs";
+import { openLibrary, runAll } from "../sandbox-page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("./record/fixture.mjs").Sample} Sample */
@@ -23,9 +23,9 @@ export async function openSandbox(page, { url, file }) {
 export async function runScript(page, sample, title) {
   await openSandbox(page, sample);
   if (!sample.file) {
-    await toggleLibrary(page);
+    await openLibrary(page);
     await page.getByTestId("own-scenes").getByText(title).click();
   }
   await page.getByRole("heading", { level: 1, name: title }).waitFor();
-  await page.getByTestId("play-all").click();
+  await runAll(page);
 }

@@ -13,6 +13,7 @@ import { JOB_VIEWS } from "./job-views.mjs";
 import { headingOf, linesOf, numberIn, outcomeOf } from "./readers.mjs";
 import { openSandbox, runScript } from "./sandbox.mjs";
 import { WORKSHOP_VIEWS } from "./workshop-views.mjs";
+import { editorOf } from "../sandbox-page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("./record/fixture.mjs").Sample} Sample */
@@ -178,7 +179,7 @@ async function schedule(page, { url, file }) {
 
 /** @param {Page} page */
 const readScenario = async (page) => ({
-  script: linesOf(await page.getByTestId("script").inputValue()),
+  script: linesOf(await editorOf(page).inputValue()),
   ...(await outcomeOf(page)),
 });
 
@@ -203,8 +204,7 @@ async function script(page, sample) {
 /** @type {View} */
 async function draft(page, { url }) {
   await page.goto(url);
-  const editor = page.getByTestId("script");
-  await button(page, "Discard changes").waitFor();
+  const editor = editorOf(page);
   const text = await editor.inputValue();
   await button(page, "Undo").click();
   return async () => ({ text, afterUndo: await editor.inputValue() });
@@ -253,7 +253,7 @@ async function run(page, { url, expected }) {
 async function table(page, { url }) {
   const system = new RunningPage(page);
   await page.goto(url);
-  await page.getByRole("link", { name: "Running system" }).click();
+  await page.getByRole("link", { name: "Table of fixes" }).click();
   return async () => {
     const cells = await page.getByRole("table").ariaSnapshot();
     const breaks = [...cells.matchAll(/button "(.*?): breaks"/g)].map(([, name]) => name);

@@ -2,6 +2,7 @@
 // Policy forbids inline scripts.
 import init, { loadAhead } from "./app.js";
 import { fetchChunk } from "./fetch_chunk.js";
+import { createEditor, loadEditor } from "./load_editor.js";
 import "./mirror.js";
 import { prefetch } from "./prefetch.js";
 import { followPresenting } from "./presenting.js";
@@ -10,6 +11,10 @@ import { followTranslations } from "./translation.js";
 
 followTranslations();
 followPresenting();
+
+Object.assign(globalThis, { createEditor });
+// The sandbox's editor downloads beside the app. The page reports a failure when it asks again.
+if (location.pathname === "/lab" && !/^#(table|run=)/.test(location.hash)) loadEditor().catch(() => {});
 
 /** Downloads the whole site for offline use. */
 const keepOfflineCopy = () => navigator.serviceWorker?.register("/offline.js").catch(() => {});

@@ -1,7 +1,7 @@
 // Plays lessons' scripts against a deployment from Node, with the page's own program: what it
 // asks of a window, Node has as well. The judge of a trial is in the same program.
 import { readFileSync } from "node:fs";
-import { initSync, judge, play } from "./app.js";
+import { initSync, judge, play, printSearch, searchRequests } from "./app.js";
 
 let isReady = false;
 function prepare() {
@@ -13,6 +13,12 @@ function prepare() {
 export function judgeOf(log) {
   prepare();
   return judge(log);
+}
+
+/** The functions that prepare a model's search, and print its result. */
+export function searchApi() {
+  prepare();
+  return { searchRequests, printSearch };
 }
 
 /** Returns a function that plays one variant of a script at this URL, adding `extraHeaders` to each request. */

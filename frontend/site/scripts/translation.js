@@ -86,6 +86,8 @@ const isTranslation = (node) => node.nodeName.toLowerCase() === "font";
 export function followTranslations() {
   new MutationObserver((records) => {
     for (const { target, addedNodes } of records) {
+      // Chrome also adds a <font> when the user types over colored text in the editor.
+      if (target instanceof HTMLElement && target.isContentEditable) continue;
       if (translated.has(target) || isTranslation(target) || ![...addedNodes].some(isTranslation)) continue;
       const changes = records.filter((record) => record.target === target);
       restoreOnUse(target, childrenBefore(target, changes));

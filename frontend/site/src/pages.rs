@@ -45,8 +45,8 @@ const TOOLS: [(&str, &str, &str, &str); 5] = [
     (
         "lab",
         "Sandbox",
-        "Build a scenario with clients, leases, fenced resources and transfers. Inject \
-         faults, then share it as a link, script or image.",
+        "Write a function that takes a lock, updates a row or charges a card. A search tries \
+         every order and fault as you type, and draws the run that breaks it.",
         include_str!("../templates/sandbox.html"),
     ),
     (

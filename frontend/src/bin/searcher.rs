@@ -66,10 +66,14 @@ fn search_jobs(scope: &DedicatedWorkerGlobalScope, request: &script::search::Req
     script::compiler::preload(request.models.clone());
     let script = script::parse(&request.script).map_err(|error| error.to_string());
     let script = script.as_ref().map_err(String::clone);
-    let mut search = script.and_then(|script| Search::new(script, &request.variant));
+    let mut search = script.clone().and_then(|script| Search::new(script, &request.variant));
     report_until_over(scope, || {
         let search = search.as_mut().map_err(|problem| problem.clone());
-        let progress = search.and_then(|search| search.advance(BATCH_SIZE));
+        let progress =
+            search.and_then(|search| search.advance(BATCH_SIZE)).map(|progress| match &script {
+                Ok(script) => progress.with_survivor(script, &request.variant, &request.cues),
+                Err(_) => progress,
+            });
         (!progress.as_ref().is_ok_and(|it| it.status == Status::Searching), progress)
     });
 }
@@ -98,7 +102,7 @@ fn post(scope: &DedicatedWorkerGlobalScope, message: &impl Serialize) {
     let _ = scope.post_message(&text.into());
 }
 
-/// Wasm memory never shrinks, but each search has a new Web Worker.
+/// Wasm memory never shrinks, but each search of a protocol has a new Web Worker.
 fn heap_bytes() -> usize {
     let memory: WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
     memory.buffer().unchecked_into::<ArrayBuffer>().byte_length() as usize

@@ -27,12 +27,6 @@ pub(crate) fn focus(id: &str) {
     let _ = element.and_then(|element| Some(element.dyn_ref::<web_sys::HtmlElement>()?.focus()));
 }
 
-/// Moves the focus to the first button inside the element with this id.
-pub(crate) fn focus_first_button(id: &str) {
-    let button = document().query_selector(&format!("#{id} button")).ok().flatten();
-    let _ = button.and_then(|button| Some(button.dyn_ref::<web_sys::HtmlElement>()?.focus()));
-}
-
 /// Calls `move_focus` after the next paint, when its target exists.
 ///
 /// A busy page can paint late. If the user has focused another control by then, it keeps the focus,

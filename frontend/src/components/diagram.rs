@@ -49,6 +49,10 @@ pub(crate) struct Rows {
     inspection: Inspection,
 }
 
+/// Context that is told which event's row the reader has opened.
+#[derive(Clone, Copy)]
+pub(crate) struct SelectedEvent(pub(crate) RwSignal<Option<usize>>);
+
 impl Rows {
     /// Marks the rows of these events, and scrolls to the first.
     pub(crate) fn mark(self, events: Vec<usize>) {
@@ -123,6 +127,9 @@ pub(crate) fn Diagram(
     let shown = Memo::new(move |_| inspection.snapshot().unwrap_or_else(|| snapshot.get()));
     if lab_view.is_some() {
         whole::set_on_screen(playback, shown);
+        if let Some(SelectedEvent(selected)) = use_context() {
+            Effect::new(move |_| selected.set(inspection.opened_event()));
+        }
     }
     let has_moves =
         Memo::new(move |_| stage.is_some_and(|it| card::n_buttons_max(&it.controls.read()) > 0));

@@ -54,6 +54,8 @@ impl DocumentList {
     fn row(self, Listed { id, latest, n_versions, is_deleted }: Listed) -> AnyView {
         let (title, _) = (self.describe)(&id, &latest.text);
         let is_open = self.open.read().as_ref() == Some(&id) && !is_deleted;
+        // The sandbox lists the open scenario's versions with their verdicts.
+        let has_own_list = is_open && self.kind == Kind::Scenario;
         let (own_id, own_title) = (id.clone(), title.clone());
         let remove = move |event: web_sys::MouseEvent| {
             // The next row moves under the pointer, and a double click would delete it too.
@@ -63,7 +65,7 @@ impl DocumentList {
             }
         };
         let action = match (is_open, is_deleted) {
-            (true, _) => view! { <span class="small soft">"Open"</span> }.into_any(),
+            (true, _) => view! { <span class="small soft">"On screen"</span> }.into_any(),
             (_, true) => view! {
                 <button class="button small" type="button" aria-label=format!("Erase {title}") on:click=remove>"Erase"</button>
             }
@@ -78,7 +80,7 @@ impl DocumentList {
         view! {
             <li>
                 <div>{self.version(&id, latest, is_deleted)} {action}</div>
-                {(n_versions > 1).then(|| self.history(id, n_versions - 1))}
+                {(n_versions > 1 && !has_own_list).then(|| self.history(id, n_versions - 1))}
             </li>
         }
         .into_any()

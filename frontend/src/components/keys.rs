@@ -88,6 +88,7 @@ fn bound_action(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     let name = name.as_deref().unwrap_or("");
     let kind = target.as_ref().and_then(|element| element.get_attribute("type"));
     let is_field = matches!(name, "select" | "textarea")
+        || is_inside("[contenteditable]")
         || (name == "input" && !matches!(kind.as_deref(), Some("radio" | "checkbox" | "range")));
     // Page Up and Page Down still navigate from a radio button or slider, for presentation remotes.
     let moves_input =

@@ -48,9 +48,9 @@ pub(crate) fn PlaybackBar(
     /// The Next button's label after the last step.
     #[prop(into, default = Signal::stored("Next"))]
     end_label: Signal<&'static str>,
-    /// Replaces the Next button's label while the page handles that press itself.
+    /// Whether nothing follows the last step, so that Next is disabled there.
     #[prop(optional)]
-    own_label: Signal<Option<&'static str>>,
+    stops_at_end: bool,
     /// The page's own button, beside the More menu.
     #[prop(optional)]
     own_button: Option<AnyView>,
@@ -67,6 +67,9 @@ pub(crate) fn PlaybackBar(
     };
     let works_at_start = back_handler.is_some_and(|handler| handler.works_at_start);
     let is_running = move || press.get() == Press::Wait;
+    let has_ended = move || {
+        stops_at_end && matches!(press.get(), Press::Show(step) if step > session.n_steps())
+    };
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer);
     let offers_script = move || match press.get() {
         Press::Run => session.awaits_goal(session.step.get()),
@@ -99,10 +102,7 @@ pub(crate) fn PlaybackBar(
         _ if session.step.get() == 0 => "Start",
         _ => "Next",
     };
-    let label = move || {
-        let own = own_label.get().map(str::to_owned);
-        own.or_else(action).unwrap_or_else(|| general_label().to_owned())
-    };
+    let label = move || action().unwrap_or_else(|| general_label().to_owned());
     view! {
         <footer class="transport" aria-label="Playback">
             <div class="transport-buttons">
@@ -127,7 +127,7 @@ pub(crate) fn PlaybackBar(
                     data-waits=move || (awaits_answer() && !can_submit() && session.attack().is_none()).then_some("")
                     data-goal=move || offers_script().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
-                    aria-disabled=move || is_running().to_string()
+                    aria-disabled=move || (is_running() || has_ended()).to_string()
                     on:click=move |_| on_next.run(())
                 >
                     <span>{label}</span>

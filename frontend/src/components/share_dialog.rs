@@ -3,6 +3,7 @@
 mod links;
 mod resent;
 
+use frontend_core::documents::Files;
 use frontend_core::export::{mermaid, transcript};
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
@@ -25,7 +26,7 @@ use links::{Embed, Link};
 pub(crate) struct SharedScenario {
     /// The script as it is on screen.
     pub(crate) text: String,
-    /// The script that the diagram shows, if `text` has edits that have not run.
+    /// The script that the diagram shows, if that is an older text, or has a run that the search has found.
     pub(crate) drawn: Option<String>,
     /// The name of the selected variant.
     pub(crate) variant: String,
@@ -166,12 +167,22 @@ pub(crate) fn SharePanel(
         };
     let on_transcript = export_log("transcript.txt", "text/plain;charset=utf-8", transcript::text);
     let on_mermaid = export_log("mmd", "text/plain;charset=utf-8", sequence_diagram);
-    let on_script = Callback::new(move |()| {
-        if let Some(scenario) = scenario {
-            let text = scenario.with_untracked(|scenario| scenario.text.replace('\0', "\u{fffd}"));
-            save(&title.get_untracked(), "txt", "text/plain;charset=utf-8", text.as_bytes());
-        }
-    });
+    let export_text = move |extension: &'static str, part: fn(&str) -> &str| {
+        Callback::new(move |()| {
+            if let Some(scenario) = scenario {
+                let text = scenario.with_untracked(|it| part(&it.text).replace('\0', "\u{fffd}"));
+                save(
+                    &title.get_untracked(),
+                    extension,
+                    "text/plain;charset=utf-8",
+                    text.as_bytes(),
+                );
+            }
+        })
+    };
+    let (on_model, on_script) =
+        (export_text("ts", |it| Files::of(it).file), export_text("txt", |it| it));
+    let is_model = scenario.is_some_and(|it| Files::of(&it.read_untracked().text).run.is_some());
     let file = |name: &'static str,
                 label: &'static str,
                 description: &'static str,
@@ -210,9 +221,10 @@ pub(crate) fn SharePanel(
             <details open=move || !has_link()>
                 <summary>{move || if has_link() { "Export or embed" } else { "Export" }}</summary>
                 <Show when=move || scenario.is_some_and(|it| it.read().drawn.is_some())>
-                    <p class="small">"Your latest edits have not run, so only the link and the script include them."</p>
+                    <p class="small">"The link and the script have the editor's text. The other exports have the run in the diagram."</p>
                 </Show>
                 <ul class="files">
+                    {is_model.then(|| file("model", "Model file", "Your file alone. The CLI's search command checks it in CI.", on_model))}
                     {has_scenario
                         .then(|| file("script", "Script", "The scenario's text, to edit and run.", on_script))}
                     {file("png", "PNG image", png_description, on_png)}

@@ -20,7 +20,7 @@ use crate::browser::scroll::after_paint;
 /// Where a lost focus goes, in order of preference.
 const SUCCESSORS: [&str; 7] = [
     ".held-controls[data-visible] [aria-disabled=false]",
-    ":is(.running, .advice) > .report",
+    ":is(.running, .verdict) > .report",
     ".control.primary",
     ".control[data-act][aria-disabled=false]",
     ".report:not([data-tone=protection]) .control[aria-disabled=false]",

@@ -1,6 +1,5 @@
 //! Describes a session for the stage. In a goal, only the game offers controls.
 
-use frontend_core::faults::pause_before;
 use frontend_core::goal::{Board, Choice, Standing};
 use frontend_core::job;
 use frontend_core::playback::{Snapshot, Tone};
@@ -102,17 +101,25 @@ impl SessionStage {
                 Press::Card(node, command) => session.run_card(node, command, lesson.clone()),
                 Press::Job(job::Press::Command(command)) => session.run_command(&command),
                 Press::Job(job::Press::PauseBefore(client, line)) => {
-                    let lesson = lesson.clone();
-                    session.run_experiment(move || {
-                        let pause = session.plan(&lesson, |lab| pause_before(lab, &client, line));
-                        pause.ok_or_else(|| format!("{client} no longer has a job."))
-                    });
+                    session.pause_before(client, line, lesson.clone());
                 }
                 Press::TryAgain => session.play_again(),
                 Press::PlayAgain => session.rerun_from(session.step.get_untracked()),
             }
         };
         Self { stage: Stage::new(scene, on_press), staged, newest, selected }
+    }
+
+    /// Whenever the diagram has a caption, `own` can replace it.
+    pub(crate) fn with_caption(
+        mut self,
+        own: impl Fn(&Snapshot) -> Option<String> + Send + Sync + 'static,
+    ) -> Self {
+        let Staged { snapshot, caption, .. } = self.staged;
+        self.staged.caption =
+            Memo::new(move |_| caption.get().map(|usual| own(&snapshot.read()).unwrap_or(usual)))
+                .into();
+        self
     }
 }
 

@@ -1,27 +1,29 @@
-//! The sandbox: the running system, and scripts. Manual actions are recorded in the open script, which
-//! can be edited, replayed and shared.
+//! The sandbox: an editor with its run and its verdict, and the table of fixes.
 //!
-//! Invariant: opening a scenario never modifies a saved scenario.
+//! Start at [`state`], from which everything on screen follows.
+//!
+//! Invariant: opening a scenario never modifies a saved scenario, and typing creates no lab.
 
-mod advice;
-mod builder;
-mod command_line;
+mod code_mirror;
 mod editor;
+mod ending;
+mod fault_boxes;
 mod library;
-mod opening;
-mod own;
-mod reference;
+mod run_choice;
 mod runtime;
 mod saved;
 mod search;
 mod state;
-mod tools;
+mod tabs;
+mod verdict;
+mod versions;
 
+use frontend_core::links;
 use frontend_core::session::machine::Press;
-use frontend_core::{job, links};
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
-use script::Script;
+use lessons::scenarios::MODELS;
+use script::Step;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
@@ -32,8 +34,8 @@ use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::session_notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
-use crate::components::share_dialog::{Share, SharedScenario};
-use crate::components::stage::code::code;
+use crate::components::share_dialog::Share;
+use crate::components::stage::view::{Subject, show};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, SessionStage, initial_pane};
@@ -41,14 +43,11 @@ use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
 use crate::session::LabError;
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
+use crate::sharing::initial_scenario::{self, InitialScenario};
 use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
-
-use crate::sharing::initial_scenario::{self, InitialScenario};
 use editor::Editor;
-use library::Library;
-use state::{Extent, SandboxState};
-use tools::Tools;
+use state::SandboxState;
 
 /// `/lab`
 #[component]
@@ -64,16 +63,27 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     on_cleanup(move || handle.remove());
     browser::history::reload_on_traversal();
     let dropped = dropped_file();
-    let fragment = browser::history::fragment();
-    let opens_run = link::is_empty(&fragment) || links::run_in(&fragment).is_some();
-    let shows_run = Memo::new(move |_| opens_run && dropped.read().is_none());
-    move || if shows_run.get() { untrack(opening::page) } else { untrack(|| script_page(dropped)) }
+    let opens_table = tabs::is_table(&browser::history::fragment());
+    let shows_table = Memo::new(move |_| opens_table && dropped.read().is_none());
+    move || {
+        if shows_table.get() { untrack(tabs::table_page) } else { untrack(|| script_page(dropped)) }
+    }
 }
 
-/// Loads the script that the URL specifies.
+/// The scenario that the URL specifies, or else the first example.
+async fn opening() -> Result<InitialScenario, String> {
+    let fragment = browser::history::fragment();
+    if link::is_empty(&fragment)
+        || ["scripts", "table"].iter().any(|it| links::param(&fragment, it).is_some())
+    {
+        return Ok(InitialScenario::from_text(MODELS[0].broken.to_owned()));
+    }
+    initial_scenario::from_url().await
+}
+
 fn script_page(dropped: DroppedFile) -> AnyView {
     let recording = RwSignal::new(None::<Recording>);
-    let loaded = start_loading(initial_scenario::from_url());
+    let loaded = start_loading(opening());
     let content = move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
         (None, None) => loading_view(),
@@ -134,40 +144,23 @@ fn Sandbox(
     dropped: DroppedFile,
 ) -> impl IntoView {
     let sandbox = SandboxState::new(opening);
-    let SandboxState { session, document, run, script, runtime, has_changes, .. } = sandbox;
-    let running = Memo::new(move |_| SharedScenario {
-        text: run.read().scenario.text.clone(),
-        variant: session.variant.get(),
-        step: session.step.get().min(session.n_steps()),
-        ..SharedScenario::default()
-    });
-    let shared = Memo::new(move |_| {
-        let running = running.get();
-        let drawn = has_changes.get().then_some(running.text);
-        SharedScenario { text: document.text.get(), drawn, ..running }
-    });
-    Effect::new(move |_| {
-        let SharedScenario { text, variant, step, .. } = running.get();
-        spawn_local(async move { initial_scenario::save_in_url(&text, &variant, step).await });
-    });
-    let (pane, tools) = (initial_pane(), Tools::new(sandbox));
-    let keys_open = RwSignal::new(false);
-
+    let SandboxState { session, document, runtime, is_stale, .. } = sandbox;
+    let (pane, tray, keys_open) = (initial_pane(), RwSignal::new(false), RwSignal::new(false));
     let on_next = Callback::new(move |()| {
-        if has_changes.get_untracked() {
-            return sandbox.run_text(Extent::Setup);
-        }
         let end = untrack(|| session.n_steps());
+        show(Subject::Run);
         match untrack(|| session.next_press()) {
-            Press::Show(step) if step > end => tools.show_suggested(),
+            Press::Show(step) if step > end => {}
             Press::Continue => session.show_step(end),
             _ => session.next(),
         }
     });
     keys::listen(move |action| match action {
-        KeyAction::Next => on_next.run(()),
-        KeyAction::InjectFaults => tools.show_suggested(),
         KeyAction::ShowShortcuts => keys_open.set(true),
+        KeyAction::Close => tray.set(false),
+        _ if is_stale.get_untracked() => {}
+        KeyAction::Next => on_next.run(()),
+        KeyAction::InjectFaults => tray.update(|open| *open = !*open),
         action => handle_playback_key(session, action),
     });
     let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
@@ -175,20 +168,28 @@ fn Sandbox(
 
     let snapshot = session.snapshot();
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
-    let stage = SessionStage::new(session, newest, true.into(), false.into());
-    let listing = Memo::new(move |_| {
-        let (variant, log) = (session.variant.get(), session.playback.read());
-        Vec::from_iter(job::listing(&script.read(), &variant, &log, &snapshot.read()))
-    });
+    let is_own_run = Signal::derive(move || !sandbox.shows_found.get());
+    let stage = SessionStage::new(session, newest, is_own_run, false.into())
+        .with_caption(move |snapshot| verdict::last_caption(sandbox, snapshot));
+    let editor = Editor::new(sandbox, snapshot, newest);
     let titles = Memo::new(move |_| {
-        let (script, variant) = (script.read(), session.variant.get());
-        script.steps_of(&variant).map(|step| step.title.clone()).collect::<Vec<_>>()
+        let (run, variant) = (sandbox.run.read(), session.variant.get());
+        let title = |(step, number): (&Step, usize)| match step.title.as_str() {
+            "" => format!("Step {number}"),
+            title => title.to_owned(),
+        };
+        Vec::from_iter(run.script.steps_of(&variant).zip(1..).map(title))
     });
     let title = Signal::from(Memo::new(move |_| saved::title_in(&document.text.read())));
+    let shared = Memo::new(move |_| sandbox.shared());
+    let play = move |_| {
+        show(Subject::Run);
+        sandbox.run_all();
+    };
     let run_all = view! {
-        <button class="button" type="button" data-testid="play-all" on:click=move |_| sandbox.run_text(Extent::AllSteps)>
+        <button class="button primary" type="button" data-testid="play-all" disabled=move || session.n_steps() == 0 on:click=play>
             <Icon name="play" />
-            "Run all"
+            {move || runtime.run_label()}
         </button>
     };
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
@@ -204,44 +205,34 @@ fn Sandbox(
                 <KeysButton open=keys_open />
             </Toolbar>
             <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
-                <section class="prose" aria-label="Scenario" tabindex="0">
-                    {opening::tabs(opening::SCRIPTS)}
-                    <Library sandbox title on_file />
-                    <div>
-                        <Editor sandbox />
-                        {search::card(sandbox)}
-                        {code(listing, stage.stage)}
-                        {own::controls(sandbox)}
-                        {tools.view(newest)}
+                <section class="source" aria-label="Scenario">
+                    <div class="scenario-header">
+                        <h1 class="sr-only" data-testid="scene-title">{title}</h1>
+                        {tabs::tabs(tabs::EDITOR)}
+                        {library::buttons(sandbox, on_file)}
                     </div>
+                    {editor.view()}
                 </section>
-                <Figure session stage pane />
-                <Details session snapshot newest pane />
+                {verdict::card(sandbox, editor, title)}
+                <div class="drawn" inert=is_stale>
+                    <Figure session stage pane />
+                    <Details session snapshot newest pane tray />
+                </div>
             </main>
             <div class="lesson-notices">
                 {saved::notice(document)}
-                {move || runtime.notice()}
+                <div hidden=is_stale>{move || runtime.notice()}</div>
                 {session_notices(session)}
             </div>
-            <PlaybackBar
-                session
-                chapters=titles
-                on_next
-                ask_label=Signal::stored("Next")
-                end_label=Signal::derive(move || tools.suggestion())
-                own_label=Signal::derive(move || has_changes.get().then_some("Step through"))
-                own_button=run_all.into_any()
-            >
-                {move || runtime.menu_item()}
-            </PlaybackBar>
+            <div class="drawn" inert=is_stale>
+                <PlaybackBar session chapters=titles tray on_next ask_label=Signal::stored("Next") stops_at_end=true own_button=run_all.into_any()>
+                    {move || runtime.menu_item()}
+                </PlaybackBar>
+            </div>
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["B", "C", "P"] />
         </div>
     }
-}
-
-fn title_of(script: &Script) -> String {
-    if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 
 /// Imports a script, an exported image or a recording, or reports why it cannot.
@@ -249,7 +240,7 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
     spawn_local(async move {
         let result = match file::open(file).await {
             Ok(OpenedFile::Recording(events)) => return recording.set(Some(events)),
-            Ok(OpenedFile::Script(text)) => Ok(InitialScenario::from_text(text)),
+            Ok(OpenedFile::Script(text)) => Ok(InitialScenario::from_text(text).at_last_step()),
             Ok(OpenedFile::Fragment(fragment)) => {
                 InitialScenario::from_fragment(&fragment, Carrier::File).await
             }

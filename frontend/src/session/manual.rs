@@ -13,7 +13,7 @@ use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use protocol::control::{Alarm, Clock, Control, ControlReply};
-use protocol::ids::{NodeId, OffsetMs};
+use protocol::ids::{Label, NodeId, OffsetMs};
 use protocol::rules::RulesUpdate;
 use script::driver::Driver as _;
 use script::runner::RunError;
@@ -69,6 +69,14 @@ impl Session {
         self.skip();
         self.pace.set(EXPERIMENT_PACE);
         experiment.run(runner).await
+    }
+
+    /// Runs a client up to the line with this index, and pauses it until its locks have expired.
+    pub(crate) fn pause_before(self, client: Label, line: usize, lesson: Arc<Lesson>) {
+        self.run_experiment(move || {
+            let pause = self.plan(&lesson, |lab| faults::pause_before(lab, &client, line));
+            pause.ok_or_else(|| format!("{client} no longer has a job."))
+        });
     }
 
     /// Runs the button on a node's card. Where the lab has more to do than that `command`, such as a

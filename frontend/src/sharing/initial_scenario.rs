@@ -2,7 +2,6 @@
 
 use frontend_core::links;
 use frontend_core::running::Run;
-use lessons::scenarios::all_scenarios;
 use script::{Script, ScriptError};
 
 use crate::browser::history::{self, replace_url};
@@ -103,6 +102,10 @@ impl InitialScenario {
         Self { text, variant: script.default_variant().to_owned(), script, step: 0 }
     }
 
+    pub(crate) fn at_last_step(self) -> Self {
+        self.at("", usize::MAX)
+    }
+
     /// Selects a variant and a step. Ignores an unknown variant, and clamps the step.
     fn at(self, variant: &str, step: usize) -> Self {
         let is_known = self.script.variants.iter().any(|known| known.id == variant);
@@ -112,12 +115,9 @@ impl InitialScenario {
     }
 }
 
-/// The first example, or the script of a run. On the sandbox's own page, `run=` opens the running
+/// The script of a run. On the sandbox's own page, `run=` opens the running
 /// system instead, so `edit=` asks for its script.
 fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
-    if links::param(fragment, "scripts").is_some() {
-        return all_scenarios().next().map(Ok);
-    }
     let record = links::param(fragment, "edit").or_else(|| links::run_in(fragment))?;
     Some(script_of_run(&record))
 }

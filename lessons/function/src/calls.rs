@@ -255,7 +255,8 @@ pub(crate) fn check_arity(
 /// Another function that a model can import.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
-pub(crate) enum Helper {
+#[allow(missing_docs, reason = "`Helper::signature` has it")]
+pub enum Helper {
     Clients,
     Rule,
     Faults,
@@ -265,7 +266,7 @@ pub(crate) enum Helper {
 
 impl Helper {
     /// Its signature, with the type that it returns at once.
-    pub(crate) fn signature(self) -> Call {
+    pub fn signature(self) -> Call {
         let name = self.into();
         match self {
             Self::Clients => call(
@@ -303,5 +304,5 @@ impl Helper {
 }
 
 /// The units of time that a model can import, in ms.
-pub(crate) const UNITS: [(&str, i64); 4] =
+pub const UNITS: [(&str, i64); 4] =
     [("SECONDS", 1_000), ("MINUTES", 60_000), ("HOURS", 3_600_000), ("DAYS", 86_400_000)];

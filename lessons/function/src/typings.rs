@@ -66,6 +66,14 @@ const TYPES: &str = r#"  /** What a request throws. Its `code` is `timeout` if t
     readonly status: "requires_confirmation" | "processing" | "succeeded";
   }
 
+  /** What a rule can read of a provider. Any other field counts the calls of that action. */
+  export interface Totals extends Readonly<Record<string, number>> {
+    /** How many charges it has made. */
+    readonly charges: number;
+    /** Their sum, in dollars. */
+    readonly charged: number;
+  }
+
   export interface RuleOptions {
     /** The rule applies only while this is true. */
     when?: () => boolean;
@@ -80,7 +88,9 @@ pub fn typings() -> String {
         "// Generated from the table of calls.\n\ndeclare module \"fencepost\" {{\n{TYPES}"
     );
     let faults = Vec::from_iter(Fault::VARIANTS.iter().map(|fault| format!("\"{fault}\"")));
-    _ = writeln!(text, "\n  export type Fault = {};", faults.join(" | "));
+    let usual = Fault::USUAL.map(|fault| fault.to_string()).join(", ");
+    _ = writeln!(text, "\n  /** A model that names none gets {usual}. */");
+    _ = writeln!(text, "  export type Fault = {};", faults.join(" | "));
     for kind in Kind::VARIANTS {
         text += &object(*kind);
     }
@@ -117,7 +127,7 @@ fn object(kind: Kind) -> String {
         Kind::Counter => {
             (format!("{kind:?}<Key>"), "<Key extends string>", " & Readonly<Record<Key, number>>")
         }
-        Kind::Provider => (format!("{kind:?}"), "", " & Readonly<Record<string, number>>"),
+        Kind::Provider => (format!("{kind:?}"), "", " & Totals"),
         Kind::Lease | Kind::LockServer => (format!("{kind:?}"), "", ""),
     };
     let mut text = format!("\n  export interface {interface} {{\n");

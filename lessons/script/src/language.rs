@@ -9,6 +9,7 @@ mod blocks;
 mod client_command;
 mod default_rules;
 mod job;
+mod mistakes;
 mod object_command;
 mod parse;
 mod print;
@@ -29,9 +30,10 @@ use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
 pub use amend::{amend, with_steps};
-pub use blocks::{needs_compiler, with_model_files};
+pub use blocks::{ends_in_model, is_model, needs_compiler, start_of_steps, with_model_files};
 pub use client_command::{ClientCommand, GrantRef, ProviderOperation};
 pub use job::{JobCommand, JobFault, ScriptModel};
+pub use mistakes::{Mistake, mistakes};
 pub use normalize::lines;
 pub use object_command::ObjectCommand;
 pub(crate) use parse::job_lines::convert as convert_job_lines;
@@ -153,6 +155,15 @@ impl Script {
     /// The default variant's ID, or an empty string if the script has no variants.
     pub fn default_variant(&self) -> &str {
         self.variants.first().map_or("", |variant| variant.id.as_str())
+    }
+
+    /// `id` if the script has that variant, or else the default variant's.
+    pub fn variant_or_default<'a>(&'a self, id: &'a str) -> &'a str {
+        if self.variants.iter().any(|variant| variant.id == id) {
+            id
+        } else {
+            self.default_variant()
+        }
     }
 }
 

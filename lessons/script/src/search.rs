@@ -41,6 +41,7 @@ mod replay;
 mod setup;
 mod size;
 mod story;
+mod survivor;
 mod system;
 #[cfg(test)]
 mod tests;
@@ -59,6 +60,7 @@ use objects::id;
 pub use progress::{Caveat, Progress, Request, Status};
 use replay::Replay;
 pub use size::{BYTES_MAX, Growth};
+pub use survivor::Cue;
 use system::{Reductions, State, System};
 
 /// The most faults in one run, unless the caller sets another limit.
@@ -445,22 +447,16 @@ impl<'a> Search<'a> {
             Ending::Done | Ending::Endless(_) => return Ok(()),
         };
         let steps = story::steps(&mut real, &moves)?;
+        let cues = survivor::cues(&mut real, &moves)?;
         self.failure = moves;
-        self.result = Some(Progress { subject, steps, n_faults, ..self.progress(status) });
+        self.result = Some(Progress { subject, steps, cues, n_faults, ..self.progress(status) });
         Ok(())
     }
 
     fn progress(&self, status: Status) -> Progress {
-        let (subject, steps, caveats, growth) = Default::default();
+        let (subject, steps, cues, caveats, growth) = Default::default();
         let (n_states, n_faults, n_iterations) =
             (self.states.len(), self.n_faults, self.n_iterations);
-        Progress { status, n_states, n_faults, n_iterations, subject, steps, caveats, growth }
-    }
-}
-
-impl Script {
-    /// Whether every step is one that the search has written.
-    pub fn has_only_found_steps(&self) -> bool {
-        self.steps.iter().all(|step| step.id.starts_with(story::STEP_PREFIX))
+        Progress { status, n_states, n_faults, n_iterations, subject, steps, cues, caveats, growth }
     }
 }

@@ -86,7 +86,8 @@ fn course_models() -> Result<Vec<[String; 3]>> {
 /// Each run has its own process, so that it starts cold as a Web Worker does.
 fn ours(project: &Project, text: &str, variant: &str) -> Result<Measured> {
     let models = script::parse(text).map_err(|error| anyhow!("{error}"))?.compiled_models();
-    let request = Request { script: text.to_owned(), variant: variant.to_owned(), models };
+    let request =
+        Request { script: text.to_owned(), variant: variant.to_owned(), models, cues: Vec::new() };
     let file = project.scratch("search-request.json");
     fs::write(&file, serde_json::to_string(&request)?)?;
     let mut command = project.command("node");

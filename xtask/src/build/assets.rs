@@ -17,6 +17,8 @@ const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
 /// The oldest supported browsers. `layout.html` detects older ones, and the manual names them.
 pub(super) const BROWSER_TARGET: &str = "--target=chrome111,firefox121,safari16.4,ios16.4";
 const POPOVER_POLYFILL: &str = "node_modules/@oddbird/popover-polyfill";
+/// All of CodeMirror's packages have this one's license and author.
+const EDITOR: &str = "node_modules/@codemirror/view";
 const LIVE_RELOAD: &str = "<script type=\"module\" src=\"/reload.js\"></script>\n";
 
 /// Replacements from plain to hashed URLs, applied in order.
@@ -79,11 +81,17 @@ pub(crate) fn write(
     manifest.add_chunks(dist, bundles, profile)?;
     manifest.add(dist, "app.wasm", &read_compressed(bundles, "app.wasm", profile)?)?;
     manifest.add(dist, "searcher.wasm", &fs::read(bundles.join("searcher.wasm"))?)?;
+    let editor = with_license(project, EDITOR, &script(project, profile, "editor.js")?)?;
+    manifest.add(dist, "editor.js", editor.as_bytes())?;
     for script in ["searcher.js", "app.js"] {
         let text = manifest.rewrite(&fs::read_to_string(bundles.join(script))?);
         manifest.add(dist, script, text.as_bytes())?;
     }
-    manifest.add(dist, "site.js", manifest.rewrite(&site_script(project, profile)?).as_bytes())?;
+    manifest.add(
+        dist,
+        "site.js",
+        manifest.rewrite(&script(project, profile, "site.js")?).as_bytes(),
+    )?;
     let home_styles = format!("<style>{home_css}</style>");
     let reload = if profile == Profile::Dev { LIVE_RELOAD } else { "" };
     let mut hashes = Vec::new();
@@ -103,23 +111,27 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// The menus' fallback for older browsers, with its license.
+/// The menus' fallback for older browsers.
 fn popover_polyfill(project: &Project) -> Result<String> {
-    let read = |file| fs::read_to_string(project.path(POPOVER_POLYFILL).join(file));
-    Ok(format!("/*\n{}*/\n{}", read("LICENSE")?, read("dist/popover.min.js")?))
+    let code = fs::read_to_string(project.path(POPOVER_POLYFILL).join("dist/popover.min.js"))?;
+    with_license(project, POPOVER_POLYFILL, &code)
 }
 
-/// Bundles the script that every page loads.
-fn site_script(project: &Project, profile: Profile) -> Result<String> {
-    let output = project.scratch(profile.name()).join("site.js");
+fn with_license(project: &Project, package: &str, code: &str) -> Result<String> {
+    Ok(format!("/*\n{}*/\n{code}", fs::read_to_string(project.path(package).join("LICENSE"))?))
+}
+
+/// Bundles a script that needs no wasm.
+fn script(project: &Project, profile: Profile, name: &str) -> Result<String> {
+    let output = project.scratch(profile.name()).join(name);
     let mut command = project.command(project.node_bin("esbuild"));
     command
-        .arg(project.path(SCRIPTS).join("site.js"))
+        .arg(project.path(SCRIPTS).join(name))
         .args(["--bundle", "--format=esm", BROWSER_TARGET, "--log-level=warning"])
         .arg("--external:/app.js")
         .args((profile == Profile::Release).then_some("--minify"))
         .arg(format!("--outfile={}", output.display()));
-    progress::run(project, "page: site script", &mut command)?;
+    progress::run(project, &format!("page: {name}"), &mut command)?;
     fs::read_to_string(&output).with_context(|| format!("cannot read {}", output.display()))
 }
 

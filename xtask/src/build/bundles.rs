@@ -54,8 +54,9 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
     ("boot_player.js", "player.js", NODE),
 ];
 /// The scripts that the boot scripts import.
-const IMPORTS: [&str; 7] = [
+const IMPORTS: [&str; 8] = [
     "shell.js",
+    "load_editor.js",
     "prefetch.js",
     "translation.js",
     "mirror.js",

@@ -32,6 +32,8 @@ const isSource = (path) => !/^(\..*|build|node_modules|target)$/.test(basename(p
 for (const name of ["examples", "exercises"]) {
   cpSync(join(root, "lessons", name), join(folder, name), { recursive: true, filter: isSource });
 }
+cpSync(join(root, "lessons/scenes/models/starter.ts"), join(folder, "model/model.ts"));
+cpSync(join(root, "lessons/function/fencepost.d.ts"), join(folder, "model/fencepost.d.ts"));
 cpSync(join(root, ".fencepost/checker"), join(folder, "checker"), { recursive: true });
 
 // The program says where it is.

@@ -184,6 +184,11 @@ impl<'a> Row<'a> {
         self.nodes().into_iter().find(|node| node.is_client())
     }
 
+    /// Whether it shows an expiry or damage, which no event describes.
+    pub(crate) fn is_inferred(&self) -> bool {
+        matches!(self.content, Content::Note(_, Note::Expiry(_) | Note::Damage(_)))
+    }
+
     /// The event that the row notes.
     pub(crate) fn noted(&self) -> Option<&'a TraceEvent> {
         if let Content::Note(_, Note::Event(event)) = self.content { Some(event) } else { None }
@@ -259,6 +264,13 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
         rows.retain(|row| row.nodes().contains(&viewer));
     }
     rows
+}
+
+/// Whether any of those rows is [inferred](Row::is_inferred). This costs a third of making them.
+pub(crate) fn has_inferred_row(log: &Playback, snapshot: &Snapshot, start: usize) -> bool {
+    notes::rows(log, snapshot, start..snapshot.cursor.min(log.len()), &[])
+        .iter()
+        .any(Row::is_inferred)
 }
 
 /// The rows that a diagram has if it is `depth` times deeper than by default, and whether its scenario

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    COMPOSITION_BYTES_MAX, DocumentId, Kind, Library, NotSaved, TYPING_BYTES_MAX, Version,
+    COMPOSITION_BYTES_MAX, DocumentId, Files, Kind, Library, NotSaved, TYPING_BYTES_MAX, Version,
 };
 
 /// How a text has changed.
@@ -125,16 +125,27 @@ impl Document {
         }
     }
 
-    /// Saves what is now in the document's text field.
-    pub fn input(&mut self, library: &Library<'_>, text: String) -> Result<(), NotSaved> {
-        let edit = Edit::between(&self.text, &text);
-        if self.kind == Kind::Scenario && edit == Edit::Whole && replaces(&self.text, &text) {
+    /// Saves what is now in the document's text field. The run beside a model stays, unless another file
+    /// was pasted over it.
+    pub fn input(&mut self, library: &Library<'_>, file: String) -> Result<(), NotSaved> {
+        let before = Files::of(&self.text);
+        let edit = Edit::between(before.file, &file);
+        let mut text = Files { file: &file, ..before }.text();
+        if self.kind == Kind::Scenario && edit == Edit::Whole && replaces(before.file, &file) {
+            text = file;
             self.detach(library, Fork::Replacement);
             // Cutting the text and pasting it back returns to the same document.
             self.id = Self::with_text(library, self.kind, text.clone()).id;
             self.base = if self.id.is_some() { text.clone() } else { String::new() };
         }
         self.write(library, text, edit)
+    }
+
+    /// Saves the run beside a scenario's file.
+    pub fn input_run(&mut self, library: &Library<'_>, run: &str) -> Result<(), NotSaved> {
+        let before = Files::of(&self.text);
+        let edit = Edit::between(before.run.unwrap_or_default(), run);
+        self.write(library, Files { run: Some(run), ..before }.text(), edit)
     }
 
     /// Makes `text` the document's text, even if it cannot be saved.

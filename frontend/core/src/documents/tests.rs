@@ -3,6 +3,7 @@ use std::collections::BTreeMap;
 
 use super::*;
 
+mod editor_walks;
 mod walks;
 
 /// A browser's storage, with a quota in bytes.

@@ -29,7 +29,6 @@ use protocol::ids::NodeId;
 pub use experiment::Experiment;
 pub use job::pause_before;
 pub use lab::Lab;
-pub use transfer::open_account;
 pub use unavailable::{Unavailable, unavailable};
 
 const ENTRIES_MAX: usize = 6;

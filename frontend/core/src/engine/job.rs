@@ -1,8 +1,7 @@
-//! Shows a script's jobs on the stage: their listing, each client's place in it, and its controls.
+//! Shows a script's jobs on the stage: each client's place in its function, and its controls.
 
 pub(crate) mod controller;
 mod operation;
-pub mod report;
 #[cfg(test)]
 mod tests;
 
@@ -14,8 +13,8 @@ use script::job::{Gap, Interpreter};
 
 pub(crate) use operation::Operation;
 
-use crate::engine::stage::{Act, Control, Line, Listing, Marker};
-use crate::playback::{Client, Playback, Snapshot, Tone};
+use crate::engine::stage::{Act, Control};
+use crate::playback::{Client, Playback, Snapshot};
 
 /// A press on one of a job's controls.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,16 +26,16 @@ pub enum Press {
 }
 
 /// A client's place in its job, by the log.
-pub(super) struct Place<'a> {
-    pub(super) interpreter: Interpreter<'a>,
+pub(crate) struct Place<'a> {
+    pub(crate) interpreter: Interpreter<'a>,
     /// The index of its next line, and the name of the call there. `None` once its job has ended.
-    pub(super) next: Option<(usize, String)>,
+    pub(crate) next: Option<(usize, String)>,
     /// Whether it is past the first step of an attempt.
-    pub(super) is_working: bool,
+    pub(crate) is_working: bool,
 }
 
 impl<'a> Place<'a> {
-    pub(super) fn after<'e>(
+    pub(crate) fn after<'e>(
         interpreter: Interpreter<'a>,
         events: impl DoubleEndedIterator<Item = &'e TraceEvent>,
     ) -> Self {
@@ -49,10 +48,32 @@ impl<'a> Place<'a> {
         let goes_on = matches!(latest, Some((JobTurn::Continues | JobTurn::Stops, _)));
         Self { interpreter, is_working: goes_on && next.is_some(), next }
     }
+
+    /// The gap before its next line.
+    pub(crate) fn gap(&self) -> Option<Gap> {
+        let (line, _) = self.next.as_ref()?;
+        self.interpreter.gaps().into_iter().find(|gap| gap.line == *line)
+    }
+
+    fn can_run(&self, latest: &Snapshot) -> bool {
+        self.next.is_some() && !is_paused(latest, self.interpreter.client)
+    }
+
+    /// Each gap after the first request, and whether the client can still pause in it.
+    pub(crate) fn pauses(&self, latest: &Snapshot) -> Vec<(Gap, bool)> {
+        let first = self.interpreter.logged_place(None).map(|(line, _)| line);
+        let line = self.next.as_ref().map(|(line, _)| *line).filter(|_| self.can_run(latest));
+        let with_state = |gap: Gap| {
+            let is_open = line.is_some_and(|line| !self.interpreter.is_past(line, gap.line));
+            (gap, is_open)
+        };
+        let gaps = self.interpreter.gaps().into_iter();
+        gaps.filter(|gap| Some(gap.line) != first).map(with_state).collect()
+    }
 }
 
 /// The place of each client that has a job, after `cursor` events.
-pub(super) fn places<'a>(
+pub(crate) fn places<'a>(
     script: &'a Script,
     variant: &str,
     log: &Playback,
@@ -74,40 +95,8 @@ pub(crate) fn is_model_of(
     })
 }
 
-pub(super) fn is_paused(snapshot: &Snapshot, client: &Label) -> bool {
+pub(crate) fn is_paused(snapshot: &Snapshot, client: &Label) -> bool {
     snapshot.client(&NodeId::Client(client.clone())).is_some_and(Client::is_paused)
-}
-
-/// The index in the listing of a gap's line.
-fn position(shown: &[(usize, &str)], gap: &Gap) -> usize {
-    shown.partition_point(|(index, _)| *index < gap.source_line)
-}
-
-/// The clients' functions at the snapshot's cursor, if the script has any.
-pub fn listing(
-    script: &Script,
-    variant: &str,
-    log: &Playback,
-    snapshot: &Snapshot,
-) -> Option<Listing> {
-    let shown = script.code(variant)?.listing();
-    let line =
-        |(_, code): &(usize, &str)| Line { html: line_html(code, JAVASCRIPT), ..Line::default() };
-    let mut lines = Vec::from_iter(shown.iter().map(line));
-    for Place { interpreter, next, .. } in
-        places(script, variant, log, log.after_response(snapshot.cursor))
-    {
-        let Some(badge) = log.names().badge(interpreter.client.as_str()) else { continue };
-        let gap =
-            next.and_then(|(line, _)| interpreter.gaps().into_iter().find(|it| it.line == line));
-        if let Some(line) = gap.and_then(|gap| lines.get_mut(position(&shown, &gap))) {
-            line.markers.push(Marker::new(badge.letter, Some(badge.color)));
-            if is_paused(snapshot, interpreter.client) {
-                line.gap_note = Some((Tone::Fault, "paused here".to_owned()));
-            }
-        }
-    }
-    Some(Listing::new("Your code".to_owned(), lines))
 }
 
 /// Step on each client's card, and a pause in each gap, for the lab's `latest` state.
@@ -118,20 +107,17 @@ pub fn controls(
     latest: &Snapshot,
 ) -> Vec<Control<Press>> {
     let mut all = Vec::new();
-    for Place { interpreter, next, .. } in places(script, variant, log, log.len()) {
-        let (client, shown) = (interpreter.client, interpreter.code.listing());
-        let can_run = next.is_some() && !is_paused(latest, client);
-        let (line, detail) = next.as_ref().map_or((0, "done"), |(line, call)| (*line, call));
+    for place in places(script, variant, log, log.len()) {
+        let client = place.interpreter.client;
+        let detail = place.next.as_ref().map_or("done", |(_, call)| call);
         let press = Press::Command(controller::step(client.as_str()));
         let step = Control::on_card(Act::Step, client.as_str(), client.as_str(), press);
-        all.push(step.with_detail(detail).enabled_if(can_run));
-        let first = interpreter.logged_place(None).map(|(line, _)| line);
-        for gap in interpreter.gaps().into_iter().filter(|gap| Some(gap.line) != first) {
+        all.push(step.with_detail(detail).enabled_if(place.can_run(latest)));
+        for (gap, is_open) in place.pauses(latest) {
             let moment = format!("before line {}: {}", gap.line + 1, gap.call);
-            let (before, press) =
-                (position(&shown, &gap), Press::PauseBefore(client.clone(), gap.line));
-            let pause = Control::in_gap(Act::Pause, client.as_str(), before, &moment, press);
-            all.push(pause.enabled_if(can_run && !interpreter.is_past(line, gap.line)));
+            let press = Press::PauseBefore(client.clone(), gap.line);
+            let pause = Control::in_gap(Act::Pause, client.as_str(), gap.listed_at, &moment, press);
+            all.push(pause.enabled_if(is_open));
         }
     }
     all

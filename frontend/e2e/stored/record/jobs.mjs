@@ -15,6 +15,7 @@ import { eventsOf, jobRunOf } from "../job-views.mjs";
 import { linesOf } from "../readers.mjs";
 import { openShare, typeScript } from "./sandbox.mjs";
 import { addScenario, setPlanTitle } from "./workshop.mjs";
+import { editorOf, runAll } from "../../sandbox-page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("./fixture.mjs").Fixture} Fixture */
@@ -36,7 +37,7 @@ const SANDBOX = "/lab#scripts";
  * @param {string[]} imageFormats
  */
 async function addRun(fixture, page, name, imageFormats) {
-  const [, lastStep] = [...(await page.getByTestId("script").inputValue()).matchAll(/^step (\S+)/gm)].at(-1);
+  const [, lastStep] = [...(await editorOf(page).inputValue()).matchAll(/^step (\S+)/gm)].at(-1);
   await until(async () => (await eventsOf(page)).some(({ step }) => step === lastStep));
   const expected = await jobRunOf(page);
   /** @type {(form: string, sample: { view: string, url?: string, file?: string, storage?: string }) => void} */
@@ -55,7 +56,6 @@ async function addRun(fixture, page, name, imageFormats) {
 /** @type {import("./recorders.mjs").Recorder} */
 async function recordSearchedJob(fixture, page) {
   await typeScript(page, SEARCHED);
-  await button(page, "Search for a failure").click();
   await page.getByText("A run with 1 fault breaks").waitFor();
   await addRun(fixture, page, "billing", ["SVG", "PNG"]);
   const file = await fixture.addDownload("job-recording.json", button(page, "Recording"));
@@ -71,7 +71,7 @@ async function recordSearchedJob(fixture, page) {
 /** @type {(name: string, script: string, imageFormats: string[]) => import("./recorders.mjs").Recorder} */
 const recordSteppedJob = (name, script, imageFormats) => async (fixture, page) => {
   await typeScript(page, script);
-  await button(page, "Run all").click();
+  await runAll(page);
   await page.getByRole("heading", { level: 1, name: /^title "(.*)"/.exec(script)[1] }).waitFor();
   await addRun(fixture, page, name, imageFormats);
 };

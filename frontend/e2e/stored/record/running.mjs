@@ -13,7 +13,7 @@ export async function recordRuns(fixture, page) {
     fixture.add({ title, view: "run", url: await openShare(page), expected });
     await page.keyboard.press("Escape");
   };
-  await system.open("/lab");
+  await system.open("/lab#table");
   await system.press("Pause A before it writes", "B has finished a deposit");
   await system.press("Resume A", "B's $20 is lost: $95");
   await addLink("a link replays a lost update", { amounts: ["$95", "$115"], isViolated: true });

@@ -2,7 +2,7 @@
 
 import { LessonPage } from "../../pages.mjs";
 import { button, sees } from "../../presenting.mjs";
-import { openExample, toggleLibrary } from "../../sandbox-page.mjs";
+import { editorOf, openExample, openLibrary, runAll } from "../../sandbox-page.mjs";
 import { linesOf } from "../readers.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -69,7 +69,7 @@ export async function openShare(page) {
 export async function typeScript(page, script) {
   await page.goto("/lab#scripts");
   await page.waitForURL(/step=[1-9]/);
-  await page.getByTestId("script").fill(script);
+  await editorOf(page).fill(script);
 }
 
 /**
@@ -78,10 +78,10 @@ export async function typeScript(page, script) {
  */
 async function saveExample(page) {
   await openExample(page, "An overdraft");
-  await toggleLibrary(page);
+  await openLibrary(page);
   await button(page, "Save the open scenario").click();
-  await sees(page, "The open scenario is saved");
-  return linesOf(await page.getByTestId("script").inputValue());
+  await sees(page, "On screen");
+  return linesOf(await editorOf(page).inputValue());
 }
 
 /**
@@ -129,8 +129,8 @@ async function recordLinks(fixture, page) {
 export async function recordSandbox(fixture, page) {
   const overdraft = await saveExample(page);
   await button(page, "New scenario").click();
-  await page.getByTestId("script").fill(LOST_UPDATE);
-  await button(page, "Run all").click();
+  await editorOf(page).fill(LOST_UPDATE);
+  await runAll(page);
   await page.waitForURL(/step=3/);
   await new LessonPage(page).broken.waitFor();
   await recordFiles(fixture, page);
@@ -167,7 +167,7 @@ export async function recordSandbox(fixture, page) {
 /** @type {import("./recorders.mjs").Recorder} */
 export async function recordImages(fixture, page) {
   await typeScript(page, ONE_WRITE.join("\n"));
-  await button(page, "Run all").click();
+  await runAll(page);
   await page.waitForURL(/step=1/);
   await openShare(page);
   await page.getByText("Export or embed").click();
@@ -187,7 +187,7 @@ export async function recordImages(fixture, page) {
  * @param {Page} page
  */
 async function recordDrafts(fixture, page) {
-  await page.getByTestId("script").fill(DRAFT);
+  await editorOf(page).fill(DRAFT);
   await page.waitForFunction(() => Object.values(sessionStorage).join().includes("Not finished"));
   fixture.add({
     title: "a tab's draft keeps its unfinished line, and Undo restores the text before it",

@@ -1,28 +1,33 @@
 //! What a tab remembers about the sandbox, so that a reload shows the same text.
 
 use frontend_core::documents::Document;
+use frontend_core::workbench::findings::Failure;
 use serde::{Deserialize, Serialize};
 
 use super::{PREFIX, get_for_tab, tab_storage};
 
 const OPEN_SCENARIO: &str = "open-scenario";
+/// A cache: one that can't be read is ignored.
+const LAST_FAILURE: &str = "last-failure";
 
 /// Field names must not change.
 #[derive(Serialize, Deserialize)]
 struct OpenScenario {
-    /// The script in the tab's URL, which is the one that last ran.
+    /// The script in the tab's URL.
     in_url: String,
     document: Document,
 }
 
-/// The document that was on screen while the URL had this script.
-pub(crate) fn document(in_url: &str) -> Option<Document> {
+/// The document that was on screen while the URL had this script, with its latest failure.
+pub(crate) fn open(in_url: &str) -> Option<(Document, Option<Failure>)> {
     let open: OpenScenario = get_for_tab(&format!("{PREFIX}{OPEN_SCENARIO}"))?;
-    (open.in_url == in_url).then_some(open.document)
+    let failure = get_for_tab(&format!("{PREFIX}{LAST_FAILURE}"));
+    (open.in_url == in_url).then_some((open.document, failure))
 }
 
-pub(crate) fn set_document(in_url: String, document: Document) {
+pub(crate) fn set_open((in_url, document, failure): (String, Document, Option<Failure>)) {
     set(OPEN_SCENARIO, serde_json::to_string(&OpenScenario { in_url, document }).ok().as_deref());
+    set(LAST_FAILURE, failure.and_then(|it| serde_json::to_string(&it).ok()).as_deref());
 }
 
 /// The URL fragment at which the user left one of the sandbox's two tabs.

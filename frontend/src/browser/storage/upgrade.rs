@@ -50,7 +50,7 @@ pub(crate) fn adopt_drafts(document: &mut Document, in_url: &str) {
     let saves: Vec<_> =
         drafts.into_iter().map(|text| document.write(&library(), text, Edit::Whole)).collect();
     if !saves.is_empty() && saves.iter().all(Result::is_ok) {
-        sandbox_tab::set_document(in_url.to_owned(), document.clone());
+        sandbox_tab::set_open((in_url.to_owned(), document.clone(), None));
         sandbox_tab::set("draft", None);
         sandbox_tab::set("draft-base", None);
         _ = tab_storage().map(|storage| storage.remove_item("replaced-drafts"));

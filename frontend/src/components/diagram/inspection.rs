@@ -61,6 +61,12 @@ impl Inspection {
         self.state.read().as_ref().map(|state| state.reading.clone()).unwrap_or_default()
     }
 
+    /// The first event of the row whose request is open.
+    pub(super) fn opened_event(self) -> Option<usize> {
+        let state = self.state.read();
+        state.as_ref().filter(|it| it.row.is_some())?.reading.revealed.first().copied()
+    }
+
     pub(super) fn is_active(self) -> bool {
         self.state.try_read_untracked().is_some_and(|state| state.is_some())
     }

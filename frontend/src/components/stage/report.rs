@@ -14,19 +14,10 @@ const OTHER_FIXES: &str = "Other fixes";
 
 /// `more` is what only this page adds, such as a countdown or its links.
 pub(crate) fn report(stage: Stage, more: AnyView) -> AnyView {
-    report_with_id(stage, (REPORT_ID, "Outcome"), more)
-}
-
-/// A second report needs its own ID and label.
-pub(crate) fn report_with_id(
-    stage: Stage,
-    (id, label): (&'static str, &'static str),
-    more: AnyView,
-) -> AnyView {
     let prompt = move || Some(stage.report.read().prompt).filter(|it| !it.is_empty());
     let fixes = Memo::new(move |_| stage.controls_at(|it| *it == Place::OtherFixes));
     view! {
-        <section class="report plays" id=id aria-label=label tabindex="-1" data-tone=move || stage.report.read().tone.class()>
+        <section class="report plays" id=REPORT_ID aria-label="Outcome" tabindex="-1" data-tone=move || stage.report.read().tone.class()>
             <div role="status">{move || status(stage.report.get())}</div>
             <div class="choices">{choices(stage, Place::Text)}</div>
             <div class="choices">

@@ -1,191 +1,232 @@
-//! The sandbox's script editor.
+//! The sandbox's editor, which is also the listing of the run beside it.
 
-use leptos::html::{Div, P, Textarea};
+use frontend_core::documents::{Files, Part};
+use frontend_core::playback::Snapshot;
+use frontend_core::wording::plain;
+use frontend_core::workbench::completion;
+use frontend_core::workbench::gutter::{self, Pause};
+use leptos::html::Div;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
+use script::Mistake;
+use wasm_bindgen_futures::spawn_local;
 
-use super::SandboxState;
-use crate::browser::focus::without_scrolling;
-use crate::browser::screen::watch_size;
+use super::code_mirror::{CodeMirror, Listener, Marks};
+use super::{SandboxState, fault_boxes, saved, versions};
 use crate::browser::scroll::after_paint;
+use crate::components::diagram::SelectedEvent;
+use crate::sharing::initial_scenario::parse;
 
-#[component]
-pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
-    let current_text = Memo::new(move |_| sandbox.script.read().to_string());
-    let SandboxState { document, problem, has_changes, .. } = sandbox;
-    let text = document.text;
-    let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
-    let has_no_steps = move || {
-        !has_changes.get() && sandbox.script.with(|it| it.steps.is_empty() && it.models.is_empty())
-    };
-    Effect::new(move |_| {
-        if let (Some(error), Some(field), Some(message)) =
-            (problem.get(), field.get(), message.get())
-        {
-            select_line(&field, error.line);
-            message.scroll_into_view_with_bool(false);
-        }
-    });
-    let frame = NodeRef::<Div>::new();
-    Effect::watch(
-        move || sandbox.line_added.track(),
-        move |(), _, _| {
-            after_paint(move || {
-                if let (Some(field), Some(frame)) =
-                    (field.try_get_untracked().flatten(), frame.try_get_untracked().flatten())
-                {
-                    select_line(&field, field.value().trim_end().lines().count());
-                    frame.set_scroll_top(frame.scroll_height());
-                }
-            });
-        },
-        false,
-    );
-    // The page is mounted behind its prerendered text, where the frame has no size and can't scroll.
-    let is_shown = RwSignal::new(false);
-    Effect::new(move |_| {
-        frame.get().inspect(|frame| watch_size(frame, move |_, height| is_shown.set(height > 0.0)));
-    });
-    let shown = Memo::new(move |_| {
-        is_shown.get().then(|| (current_text.get(), sandbox.script.read().title.clone()))
-    });
-    // A recorded action adds its lines at the end. Another scenario opens below its declarations.
-    Effect::watch(
-        move || shown.get(),
-        move |now, before, _| {
-            let (Some((text, title)), before) = (now, before.and_then(Option::as_ref)) else {
-                return;
+/// Cheap to copy.
+#[derive(Clone, Copy)]
+pub(super) struct Editor {
+    sandbox: SandboxState,
+    /// The tab that the user has chosen, and the one in front. A script has no run beside it.
+    chosen: RwSignal<Part>,
+    part: Memo<Part>,
+    cursor_line: RwSignal<usize>,
+    /// With the lines of the file.
+    pauses: Memo<Vec<Pause>>,
+    marks: Memo<Marks>,
+    /// `None` while it downloads.
+    widget: RwSignal<Option<Result<CodeMirror, ()>>, LocalStorage>,
+}
+
+impl Listener for Editor {
+    fn input(self, text: String) {
+        self.sandbox.input(self.part.get_untracked(), &text);
+    }
+
+    fn move_cursor(self, line: usize) {
+        self.cursor_line.set(line);
+    }
+
+    fn pause_before(self, line: usize) {
+        let first = self.pauses.get_untracked().into_iter().find(|it| it.line == line);
+        first.into_iter().for_each(|pause| self.pause(pause));
+    }
+
+    fn complete(self, text: &str, before: &str) -> String {
+        let found =
+            completion::at_cursor(text, before, &untrack(|| self.sandbox.session.declarations()));
+        serde_json::to_string(&found).unwrap_or_default()
+    }
+}
+
+impl Editor {
+    /// `newest` is the lab's latest state, and `snapshot` the one that the diagram shows.
+    pub(super) fn new(
+        sandbox: SandboxState,
+        snapshot: Memo<Snapshot>,
+        newest: Memo<Snapshot>,
+    ) -> Self {
+        let SandboxState { session, is_stale, .. } = sandbox;
+        let (chosen, selected) = (RwSignal::default(), RwSignal::new(None));
+        provide_context(SelectedEvent(selected));
+        Effect::watch(move || sandbox.n_opened.get(), move |_, _, _| chosen.set(Part::File), false);
+        let part =
+            Memo::new(move |_| if sandbox.is_model.get() { chosen.get() } else { Part::File });
+        // The running script may have been printed or extended since, which moves its lines.
+        let text = Memo::new(move |_| sandbox.run.read().text.clone());
+        let script = Memo::new(move |_| parse(&text.read()).unwrap_or_default());
+        let in_file = move |line| Files::of(&text.read()).locate(line).1;
+        let is_listing =
+            move || sandbox.has_jobs.get() && !is_stale.get() && part.get() == Part::File;
+        let pauses = Memo::new(move |_| {
+            let (variant, log) = (session.variant.read(), session.playback.read());
+            let all = is_listing()
+                .then(|| gutter::pauses(&script.read(), &variant, &log, &newest.read()));
+            Vec::from_iter(
+                all.into_iter().flatten().map(|it| Pause { line: in_file(it.line), ..it }),
+            )
+        });
+        let marks = Memo::new(move |_| {
+            if !is_listing() {
+                return Marks::default();
+            }
+            let (script, variant, log) =
+                (script.read(), session.variant.read(), session.playback.read());
+            let mut markers = gutter::markers(&script, &variant, &log, &snapshot.read());
+            markers.iter_mut().for_each(|marker| marker.line = in_file(marker.line));
+            let selected =
+                selected.get().and_then(|it| gutter::line_of(&script, &variant, &log, it));
+            let pauses = pauses.read().iter().map(|it| (it.line, it.client.to_string())).collect();
+            Marks { markers, pauses, selected: selected.map(in_file) }
+        });
+        let (cursor_line, widget) = (RwSignal::new(1), RwSignal::new_local(None));
+        let editor = Self { sandbox, chosen, part, cursor_line, pauses, marks, widget };
+        editor.follow_state();
+        editor
+    }
+
+    fn with_widget(self, act: impl FnOnce(&CodeMirror)) {
+        self.widget.try_with(|widget| widget.iter().flatten().next().map(act));
+    }
+
+    /// One effect, because errors and marks must follow the text that they are about.
+    fn follow_state(self) {
+        let sandbox = self.sandbox;
+        let text = Memo::new(move |_| sandbox.text_of(self.part.get()));
+        let mistakes = Memo::new(move |_| {
+            let own =
+                sandbox.mistakes.get().into_iter().filter(|(part, _)| *part == self.part.get());
+            Vec::from_iter(own.map(|(_, it)| Mistake { message: plain(&it.message), ..it }))
+        });
+        Effect::new(move |_| {
+            let part = self.part.get();
+            let (tab, is_model) = match part {
+                Part::File => ("Model or script", sandbox.is_model.get()),
+                Part::Run => ("Steps of the run", false),
             };
-            // A job stays in view, because its steps only say whose turn it is.
-            let has_grown = !script::needs_compiler(text)
-                && before.is_some_and(|(before, _)| text.starts_with(before.as_str()));
-            let is_new = before.is_none_or(|(_, before)| title != before);
-            after_paint(move || match frame.try_get_untracked().flatten() {
-                Some(frame) if has_grown => frame.set_scroll_top(frame.scroll_height()),
-                Some(frame) if is_new => frame.set_scroll_top(first_step_top(&frame).unwrap_or(0)),
-                _ => {}
+            self.with_widget(|widget| {
+                widget.show(sandbox.n_opened.get(), tab, &text.read(), is_model);
+                if sandbox.is_settled.get() {
+                    widget.underline(&mistakes.read());
+                }
+                widget.mark(&self.marks.read());
             });
-        },
-        true,
-    );
-    let discard = move |_| {
-        sandbox.discard_changes();
-        field.get_untracked().inspect(|field| without_scrolling(field));
-    };
-    let numbers = move || {
-        let error_line = problem.read().as_ref().map(|error| error.line);
-        let n_lines = text.read().split('\n').count();
-        let number = |n: usize| view! { <i class:wrong=error_line == Some(n)>{n}</i> };
-        (1..=n_lines).map(number).collect_view()
-    };
-    view! {
-        <div class="editor" node_ref=frame>
-            <div class="editor-numbers mono" aria-hidden="true">{numbers}</div>
-            <pre class="mono" aria-hidden="true" translate="no">{move || text.read().split('\n').map(highlighted).collect_view()}</pre>
-            <textarea
-                class="mono"
-                aria-label="Scenario script"
-                data-testid="script"
-                spellcheck="false"
-                autocapitalize="off"
-                wrap="off"
-                // Leave space for the error, which appears below its line, even the last one.
-                rows=move || text.read().split('\n').count() + if problem.read().is_some() { 4 } else { 1 }
-                aria-invalid=move || problem.read().is_some().to_string()
-                node_ref=field
-                prop:value=move || text.get()
-                on:input=move |event| sandbox.input(event_target_value(&event))
-            ></textarea>
-            {move || {
-                problem
-                    .get()
-                    .map(|error| {
-                        view! {
-                            <p
-                                class="editor-problem"
-                                role="alert"
-                                data-testid="script-problem"
-                                node_ref=message
-                                style=format!("--line:{}", error.line)
-                            >
-                                <b>{format!("Line {}: ", error.line)}</b>
-                                {error.problem}
-                            </p>
-                        }
-                    })
-            }}
-        </div>
-        <p class="soft editor-note">
-            <span hidden=move || !has_no_steps()>"This script is only a setup. Type its steps, or use the tabs below."</span>
-            <span hidden=move || !has_changes.get()>
-                "Your changes haven't run yet. "
-                <button class="link-button" type="button" hidden=move || *text.read() == sandbox.run.read().scenario.text on:click=discard>"Discard changes"</button>
-            </span>
-            <span data-testid="saved" hidden=move || !document.is_saved.get()>"Saved"</span>
-            {move || match script::needs_compiler(&text.read()) {
-                true => view! { <a href="/docs/jobs" target="_blank">"How to write a job"</a> },
-                false => view! { <a href="/docs/script-language" target="_blank">"Script language"</a> },
-            }}
-        </p>
+        });
+        let selected = Memo::new(move |_| self.marks.read().selected);
+        Effect::new(move |_| {
+            selected.get().inspect(|line| self.with_widget(|it| it.reveal(*line)))
+        });
     }
-}
 
-/// The scroll position that puts the first job or step where the first line was.
-fn first_step_top(frame: &HtmlElement) -> Option<i32> {
-    let top = |selector| {
-        Some(frame.query_selector(selector).ok()??.unchecked_into::<HtmlElement>().offset_top())
-    };
-    Some(top(".script-step")? - top("pre > span")?)
-}
-
-/// Explains a declaration whose keyword is not what the diagram or the course calls it.
-fn note(words: &[&str]) -> Option<&'static str> {
-    Some(match words {
-        ["time", "held"] => "leases expire only during a wait",
-        ["lease", _] => "a lock service",
-        ["server", _] => "a lock server, like Redis",
-        ["provider", _] => "a third party's API",
-        ["resource", _] => "a store that can check tokens",
-        ["account", _] => "a 2PC participant",
-        ["transaction", _] => "a 2PC coordinator",
-        ["rules", _, "repaired"] => "all safeguards on",
-        ["rules", _, "published"] => "as in the paper",
-        ["rules", .., "guard=none"] => "accepts any token",
-        ["rules", .., "guard=at_least"] => "rejects old tokens",
-        _ => return None,
-    })
-}
-
-/// Colors a line by its shape alone, because the text may not parse.
-fn highlighted(line: &str) -> AnyView {
-    let words: Vec<_> = line.split_whitespace().collect();
-    let class = match words.first().copied().unwrap_or_default() {
-        "step" | "job" => "script-step",
-        "->" | "expect" | "rule" => "script-assertion",
-        word if word.starts_with('#') => "soft",
-        _ => "",
-    };
-    // An indented line has no keyword.
-    let (keyword, rest) = line.split_at(line.find(char::is_whitespace).unwrap_or(line.len()));
-    view! {
-        <span class=class>
-            {(!keyword.is_empty()).then(|| view! { <b>{keyword.to_owned()}</b> })}
-            <span data-note=note(&words)>{rest.to_owned()}</span>
-            "\n"
-        </span>
+    /// Opens a tab, and puts the cursor after `n_before` characters of a line.
+    pub(super) fn go_to(self, part: Part, line: usize, n_before: usize) {
+        self.chosen.set(part);
+        after_paint(move || untrack(|| self.with_widget(|widget| widget.go_to(line, n_before))));
     }
-    .into_any()
-}
 
-/// Selects a line, counting from 1, and focuses the field.
-fn select_line(field: &web_sys::HtmlTextAreaElement, line: usize) {
-    // Selection offsets are in UTF-16 code units.
-    let text = field.value();
-    let length = |line: &str| u32::try_from(line.encode_utf16().count()).unwrap_or(0);
-    let lines: Vec<&str> = text.split('\n').collect();
-    let start: u32 = lines.iter().take(line - 1).map(|line| length(line) + 1).sum();
-    let end = start + lines.get(line - 1).map_or(0, |line| length(line));
-    let _ = field.focus();
-    let _ = field.set_selection_range(start, end);
+    fn pause(self, Pause { client, step_line, .. }: Pause) {
+        self.sandbox.session.pause_before(client, step_line, Default::default());
+    }
+
+    /// The tabs of a model and its run.
+    fn tabs(self) -> AnyView {
+        let tab = move |(part, label)| {
+            let is_open = move || (self.part.get() == part).to_string();
+            view! { <button type="button" aria-pressed=is_open on:click=move |_| self.chosen.set(part)>{label}</button> }
+        };
+        view! {
+            <div class="tabs" role="group" aria-label="File" hidden=move || !self.sandbox.is_model.get()>
+                {[(Part::File, "Model"), (Part::Run, "Steps")].map(tab)}
+            </div>
+        }
+        .into_any()
+    }
+
+    pub(super) fn view(self) -> AnyView {
+        let (sandbox, parent) = (self.sandbox, NodeRef::<Div>::new());
+        let load = move || {
+            let Some(parent) = parent.get() else { return };
+            self.widget.set(None);
+            spawn_local(async move {
+                self.widget.try_set(Some(CodeMirror::create(&parent, self).await.ok_or(())));
+            });
+        };
+        Effect::new(move |_| load());
+        let status = move || {
+            match *self.widget.read() {
+            Some(Ok(_)) => ().into_any(),
+            None => view! { <p class="chunk-status" aria-busy="true">"Loading…"</p> }.into_any(),
+            Some(Err(())) => view! {
+                <p class="chunk-status" role="alert" data-testid="chunk-failed">
+                    "The editor failed to load. Check your connection. "
+                    <button class="button small" type="button" on:click=move |_| untrack(load)>"Try again"</button>
+                </p>
+            }
+            .into_any(),
+        }
+        };
+        // The search's run is about to be replaced, so an edit would start from an older text's steps.
+        let is_outdated = move || {
+            self.part.get() == Part::Run && sandbox.shows_found.get() && sandbox.is_stale.get()
+        };
+        view! {
+            <div class="editor" inert=is_outdated>{status} <div translate="no" node_ref=parent></div></div>
+            {self.status_line()}
+            {fault_boxes::view(sandbox)}
+        }
+        .into_any()
+    }
+
+    /// Also has the gutter's content for the cursor's line, for a keyboard and a screen reader.
+    fn status_line(self) -> AnyView {
+        let own = Memo::new(move |_| {
+            Vec::from_iter(
+                self.pauses.get().into_iter().filter(|it| it.line == self.cursor_line.get()),
+            )
+        });
+        let button = move |pause: Pause| {
+            let label = format!("Pause {} before line {}", pause.client, pause.line);
+            view! { <button class="link-button" type="button" on:click=move |_| self.pause(pause.clone())>{label}</button> }
+        };
+        let places = move || {
+            let marks = self.marks.read();
+            let places = marks.markers.iter().map(|it| {
+                let state = if it.is_paused { "is paused before" } else { "is next at" };
+                format!("{} {state} line {}. ", it.client, it.line)
+            });
+            places
+                .chain(
+                    marks.selected.map(|line| format!("The selected request is on line {line}.")),
+                )
+                .collect::<String>()
+        };
+        let manual = move || match self.sandbox.has_jobs.get() && self.part.get() == Part::File {
+            true => "/docs/jobs",
+            false => "/docs/script-language",
+        };
+        view! {
+            <div class="editor-note">
+                {self.tabs()}
+                {move || own.get().into_iter().map(button).collect_view()}
+                {saved::status(self.sandbox.document)}
+                {versions::button(self.sandbox)}
+                <span class="sr-only" data-testid="places">{places}</span>
+                <a href=manual target="_blank">"Manual"</a>
+            </div>
+        }
+        .into_any()
+    }
 }

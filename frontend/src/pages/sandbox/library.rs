@@ -1,86 +1,71 @@
-//! The open scenario's title, and the ways to open another: a new one, an example, a saved one or a file.
+//! The ways to open another scenario: a new one, an example, a saved one or a file.
 
+use frontend_core::documents::Files;
 use leptos::prelude::*;
-use lessons::scenarios::{described_scenarios, new_scenario};
+use lessons::scenarios::{MODELS, STARTER, described_scenarios};
 use protocol::ids::ObjectKind;
-use script::Script;
 use web_sys::File;
 
+use super::SandboxState;
 use super::saved::saved_scenarios;
-use super::{SandboxState, title_of};
-use crate::browser::focus::focus_in_place;
 use crate::components::file_button::file_button;
-use crate::components::icon::Icon;
+use crate::components::keys::Dialog;
 use crate::sharing::initial_scenario::InitialScenario;
 
-const TOGGLE: &str = "library";
+/// An example's text, and what it shows.
+type Example = (String, &'static str);
 
-/// Describes the open example, until the user changes it.
-fn lead(sandbox: SandboxState) -> AnyView {
-    const OWN: &str = "Everything that you do is added to this script. Edit, replay or share it.";
-    let examples: Vec<_> = described_scenarios().collect();
-    let text = move || {
-        let script = sandbox.script.read();
-        examples.iter().find(|(example, _)| *example == *script).map_or(OWN, |(_, text)| text)
+pub(super) fn buttons(sandbox: SandboxState, on_file: Callback<File>) -> AnyView {
+    let open = RwSignal::new(false);
+    let open_text = move |text: String| {
+        open.set(false);
+        sandbox.open(InitialScenario::from_text(text).at_last_step());
     };
-    view! { <p class="sandbox-lead">{text}</p> }.into_any()
-}
-
-#[component]
-pub(super) fn Library(
-    sandbox: SandboxState,
-    title: Signal<String>,
-    on_file: Callback<File>,
-) -> impl IntoView {
-    let is_open = RwSignal::new(false);
-    let close = move || {
-        is_open.set(false);
-        focus_in_place(TOGGLE);
+    let card = move |(text, description): Example| {
+        let title = Files::of(&text).title();
+        view! { <button class="card-button" type="button" on:click=move |_| open_text(text.clone())><b>{title}</b> " " <span>{description}</span></button> }
     };
-    let on_open = Callback::new(move |scenario| {
-        close();
-        sandbox.open(scenario);
-    });
     let import = move |file| {
-        close();
+        open.set(false);
         on_file.run(file);
     };
-    let new = new_scenario();
-    let (transfers, leases): (Vec<_>, Vec<_>) = described_scenarios()
-        .filter(|(script, _)| *script != new)
-        .partition(|(script, _)| script.declarations.of_kind(ObjectKind::Account).next().is_some());
-    let (jobs, leases): (Vec<_>, Vec<_>) =
-        leases.into_iter().partition(|(it, _)| !it.models.is_empty());
-    let open_new = move |_| {
-        is_open.set(false);
-        sandbox.open(InitialScenario::at_end(new.clone()));
+    let content = move || {
+        let groups = groups().map(|(heading, examples)| {
+            view! { <h3>{heading}</h3> <div class="card-buttons">{examples.into_iter().map(card).collect_view()}</div> }
+        });
+        view! {
+            <div data-testid="scenes">{groups}</div>
+            <div>{saved_scenarios(sandbox, Callback::new(move |()| open.set(false)))}</div>
+        }
     };
-    let card = move |(script, description): (Script, &'static str)| {
-        let title = title_of(&script);
-        let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
-        view! { <button class="card-button" type="button" on:click=open><b>{title}</b> " " <span>{description}</span></button> }
-    };
-    let groups = [("Your own job", jobs), ("Leases and fencing", leases), ("Two-phase commit", transfers)].map(|(heading, examples)| {
-        view! { <h2>{heading}</h2> <div class="card-buttons">{examples.into_iter().map(card).collect_view()}</div> }
-    });
     view! {
-        <div class="scenario-header">
-            <h1 class="serif" id="scenario-title" data-testid="scene-title">{title}</h1>
-            <button class="button small" type="button" aria-label="New scenario" on:click=open_new>"New"</button>
-            <button class="button small library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
-                "Examples and saved"
-                <Icon name="next" />
-            </button>
-            {lead(sandbox)}
-        </div>
-        <div class="library" hidden=move || !is_open.get()>
+        <button class="button small" type="button" aria-label="New model" on:click=move |_| open_text(STARTER.to_owned())>"New"</button>
+        <button class="button small" type="button" aria-label="Examples and saved" aria-haspopup="dialog" on:click=move |_| open.set(true)><span>"Examples" <span>" and saved"</span></span></button>
+        // The list reads every saved script, so it waits until it is seen.
+        <Dialog title="Examples and saved" open wide=true>
             <p class="library-import">
                 {file_button("Import a file", None, import)}
-                <span class="small soft">"A script, an exported image or a recording. You can also drop it on this page."</span>
+                <span class="small soft">"A model, a script, an exported image or a recording. You can also drop it on the page."</span>
             </p>
-            <div data-testid="scenes">{groups.into_iter().collect_view()}</div>
-            // The list reads every saved script, so it waits until it is seen.
-            {move || is_open.get().then(|| untrack(|| saved_scenarios(sandbox, Callback::new(move |()| close()))))}
-        </div>
+            <div class="library">{move || open.get().then(|| untrack(content))}</div>
+        </Dialog>
     }
+    .into_any()
+}
+
+fn groups() -> [(&'static str, Vec<Example>); 3] {
+    let description =
+        |file: &'static str| file.lines().nth(1).unwrap_or_default().trim_start_matches("// ");
+    let models = MODELS.iter().map(|it| (it.broken.to_owned(), description(it.broken))).collect();
+    let (mut leases, mut transfers) = (Vec::new(), Vec::new());
+    for (script, description) in described_scenarios().filter(|(it, _)| it.models.is_empty()) {
+        let has_accounts = script.declarations.of_kind(ObjectKind::Account).next().is_some();
+        if has_accounts { &mut transfers } else { &mut leases }
+            .push((script.to_string(), description));
+    }
+    [
+        ("Models of bugs, each with a fix", models),
+        ("Scripts: leases and fencing", leases),
+        ("Scripts: two-phase commit", transfers),
+    ]
 }

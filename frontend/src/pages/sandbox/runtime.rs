@@ -23,7 +23,7 @@ pub(super) struct RuntimeChoice {
     /// The script that the session was given, or has last recorded.
     running: StoredValue<Script>,
     /// The runtime that the user last switched to.
-    preferred: StoredValue<Option<Runtime>>,
+    preferred: RwSignal<Option<Runtime>>,
     /// Why the scenario is simulated although the user did not ask for that.
     reason: RwSignal<Option<String>>,
     /// The durations that the runner has lengthened.
@@ -32,12 +32,12 @@ pub(super) struct RuntimeChoice {
 
 impl RuntimeChoice {
     pub(super) fn new(session: Session) -> Self {
-        let (reason, preferred) = (RwSignal::new(None), StoredValue::new(None));
+        let (reason, preferred) = (RwSignal::new(None), RwSignal::new(None));
         Effect::new(move |_| {
             session.mode.track();
-            // "Run live" needs an answer even if its cause has been reported before.
+            // A switch to a live lab needs an answer even if its cause has been reported before.
             if let Some(error) =
-                session.fallback_reason().filter(|_| preferred.get_value().is_some())
+                session.fallback_reason().filter(|_| preferred.get_untracked().is_some())
             {
                 reason.set(Some(error.to_string()));
             }
@@ -53,8 +53,10 @@ impl RuntimeChoice {
 
     /// Opens `script` after its first `n_steps`, in the runtime that suits it.
     pub(super) fn open(self, script: Script, variant: &str, n_steps: usize, intent: Intent) {
-        let (wait_ms, preferred) =
-            (total_wait_ms(&script, variant), self.preferred.get_value().unwrap_or(Runtime::Live));
+        let (wait_ms, preferred) = (
+            total_wait_ms(&script, variant),
+            self.preferred.get_untracked().unwrap_or(Runtime::Live),
+        );
         let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
             format!(
                 "This script waits for {}, which only the simulator can skip.",
@@ -84,16 +86,27 @@ impl RuntimeChoice {
         }
     }
 
+    /// The label of the button that plays the whole run.
+    pub(super) fn run_label(self) -> &'static str {
+        let is_live =
+            self.preferred.get() != Some(Runtime::Simulator) && self.reason.read().is_none();
+        match self.session.mode.get() {
+            Mode::Live(_) => "Run again",
+            _ if is_live => "Run live",
+            _ => "Run all",
+        }
+    }
+
     /// The More menu's item that switches the runtime.
     pub(super) fn menu_item(self) -> AnyView {
-        let label = if self.is_simulated() { "Run live" } else { "Simulate" };
+        let label = if self.is_simulated() { "Switch to a live lab" } else { "Simulate" };
         menu_item("again", label, "", Callback::new(move |()| untrack(|| self.switch())))
     }
 
     /// Replays the scenario in the other runtime.
     fn switch(self) {
         let runtime = if self.is_simulated() { Runtime::Live } else { Runtime::Simulator };
-        self.preferred.set_value(Some(runtime));
+        self.preferred.set(Some(runtime));
         self.reason.set(None);
         self.session.set_runtime(runtime);
     }

@@ -136,7 +136,7 @@ impl<'a> Compiler<'a> {
         items: &mut Vec<Item<'p, 'a>>,
     ) {
         if it.kind != VariableDeclarationKind::Const {
-            self.error(it, "clients share no memory: use `const`, or keep this value in a `row`");
+            self.error(it, "clients share no memory: keep this value in a `row`, or use `const` if it never changes");
         }
         for declarator in &it.declarations {
             let (BindingPattern::BindingIdentifier(name), Some(value)) =

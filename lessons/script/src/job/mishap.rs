@@ -1,7 +1,9 @@
 //! The network's faults on a job's request. The search tries them, and a page's controls inject them.
 
+use serde::{Deserialize, Serialize};
+
 /// What the network does to a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mishap {
     /// The request takes effect, but its response never arrives.
     LostResponse,

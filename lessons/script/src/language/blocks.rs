@@ -24,8 +24,7 @@ pub(super) enum Block<'a> {
 
 /// Each block, with the number of its first line.
 pub(super) fn blocks(text: &str) -> impl Iterator<Item = (usize, Block<'_>)> {
-    let first = lines(text).map(str::trim).find(|line| !line.is_empty()).unwrap_or_default();
-    let is_file = FIRST_WORDS.iter().any(|word| first.starts_with(word));
+    let is_file = is_model(text);
     let mut rest = lines(text).zip(1..).peekable();
     std::iter::from_fn(move || {
         let (line, number) = *rest.peek()?;
@@ -46,10 +45,39 @@ pub(super) fn blocks(text: &str) -> impl Iterator<Item = (usize, Block<'_>)> {
     })
 }
 
+/// Whether the whole text is one model. It stays one while its first line is being edited.
+pub fn is_model(text: &str) -> bool {
+    let first = lines(text).map(str::trim).find(|line| !line.is_empty()).unwrap_or_default();
+    let is_import = |line: &str| {
+        let source = line.rsplit_once(" from ").filter(|_| !line.contains('#'));
+        source.is_some_and(|it| it.1.trim_matches([' ', '"', '\'', ';']) == "fencepost")
+    };
+    FIRST_WORDS.iter().any(|word| first.starts_with(word))
+        || text.contains("fencepost") && lines(text).take_while(|it| !is_heading(it)).any(is_import)
+}
+
+/// Whether a script's last model lacks its `end model`.
+pub fn ends_in_model(text: &str) -> bool {
+    matches!(blocks(text).last(), Some((_, Block::Model { is_closed: false, .. })))
+}
+
+/// The offset of the line that starts a script's first step. The text need not parse.
+pub fn start_of_steps(text: &str) -> Option<usize> {
+    let is_step = |(_, block): &(usize, Block<'_>)| matches!(block, Block::Line(line) if first_word(line).eq_ignore_ascii_case("step"));
+    let (number, _) = blocks(text).find(is_step)?;
+    Some(text.split_inclusive('\n').take(number - 1).map(str::len).sum())
+}
+
+fn first_word(line: &str) -> &str {
+    without_variants(line).split_whitespace().next().unwrap_or_default()
+}
+
+fn without_variants(line: &str) -> &str {
+    line.trim().strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(line, |it| it.1)
+}
+
 fn is_heading(line: &str) -> bool {
-    let line = line.split('#').next().unwrap_or_default().trim();
-    let word = line.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(line, |it| it.1);
-    word.trim().eq_ignore_ascii_case(BEGIN)
+    without_variants(line.split('#').next().unwrap_or_default()).trim().eq_ignore_ascii_case(BEGIN)
 }
 
 impl Block<'_> {

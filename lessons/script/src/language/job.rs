@@ -55,7 +55,7 @@ impl Script {
     }
 
     /// The ID of each variant. A script without variants has one with an empty ID.
-    pub(crate) fn variant_ids(&self) -> impl Iterator<Item = &str> {
+    pub fn variant_ids(&self) -> impl Iterator<Item = &str> {
         let unnamed = self.variants.is_empty().then_some("");
         self.variants.iter().map(|variant| variant.id.as_str()).chain(unnamed)
     }

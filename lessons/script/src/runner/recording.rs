@@ -8,7 +8,7 @@
 use std::rc::Rc;
 
 use protocol::control::OutboxAction;
-use protocol::ids::{Label, Name, NodeId};
+use protocol::ids::{Name, NodeId};
 use protocol::rules::RulesUpdate;
 use protocol::sorted::SortedSet;
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
@@ -276,15 +276,6 @@ fn was_released(log: &[TraceEvent], lease: &Name) -> bool {
             || matches!(kind, TraceKind::LeaseGranted { .. } | TraceKind::Locked { .. })
     });
     last.is_some_and(is_release)
-}
-
-/// The next free name for another client: A to Z, then A2.
-pub fn name_for_client(taken: &[Label]) -> Option<Label> {
-    let rounds = (1_u32..).map(|round| if round == 1 { String::new() } else { round.to_string() });
-    let names =
-        rounds.flat_map(|round| ('A'..='Z').map(move |initial| format!("{initial}{round}")));
-    let mut free = names.filter(|name| taken.iter().all(|label| label.as_str() != name));
-    Label::try_from(free.next()?).ok()
 }
 
 #[cfg(test)]

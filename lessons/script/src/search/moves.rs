@@ -1,6 +1,7 @@
 //! The things that can happen in a run, and the order in which the search tries them.
 
 use protocol::provider::Settlement;
+use serde::{Deserialize, Serialize};
 
 use super::names::Permutation;
 use super::system::{State, System};
@@ -9,7 +10,7 @@ use crate::job::Mishap;
 
 /// One thing that happens. A client's number is its position among those that have a job, and an
 /// object's among those declared.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Move {
     /// The client resumes if it is paused, and takes a step.
     Run(u8, Option<Mishap>),
@@ -23,6 +24,9 @@ pub enum Move {
     ExpireKey,
     /// Time passes until the deadline at this position, counted from the nearest.
     Delay(u8),
+    /// As much time passes as in an earlier run, whose waits have these positions. The search never
+    /// tries this.
+    Skip(u8),
     /// Time passes until a watchdog's renewal, which is lost.
     LoseRenewal {
         /// The watchdog's position among those that are running.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Growth;
+use super::{Cue, Growth};
 use crate::compiler::Compiled;
 
 /// What a page asks its Web Worker to search.
@@ -14,6 +14,8 @@ pub struct Request {
     pub variant: String,
     /// Its models, because the Web Worker has no compiler.
     pub models: Vec<Compiled>,
+    /// The run that broke an earlier version, which a result without a failure repeats.
+    pub cues: Vec<Cue>,
 }
 
 /// What a search has found so far.
@@ -32,6 +34,13 @@ pub enum Status {
     /// It has reached [`BYTES_MAX`](super::BYTES_MAX). It has visited all runs with fewer faults
     /// than it reports.
     Incomplete,
+}
+
+impl Status {
+    /// Whether the search has found a run that goes wrong.
+    pub fn is_failure(self) -> bool {
+        matches!(self, Self::Broken | Self::Stuck)
+    }
 }
 
 /// What a search that found no failure has left unexercised. A line is named by its number in the
@@ -86,8 +95,11 @@ pub struct Progress {
     pub n_iterations: u8,
     /// The broken rule's title, or the stuck client's name.
     pub subject: String,
-    /// The failing run, as a script's steps.
+    /// The failing run or a [survivor](Self::with_survivor), as a script's steps.
     pub steps: String,
+    /// The failing run, for another version to repeat. A survivor has those of the run whose faults
+    /// it has repeated, or else none.
+    pub cues: Vec<Cue>,
     /// Empty unless the search has ended without a failure. The inconclusive ones come first.
     pub caveats: Vec<Caveat>,
     /// What has made the model large, if the search is incomplete.

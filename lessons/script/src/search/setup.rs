@@ -75,6 +75,7 @@ pub(super) fn system<'a>(
         network: Network::new(),
         first: state,
         deadlines: code.model.program.reads_clock().then(Default::default),
+        skips_ms: Vec::new(),
         reductions,
         renamer: Renamer::new(&interpreters, has_symmetry),
         hides_ids: hides_drafts || renames_ids && makes_random_ids,

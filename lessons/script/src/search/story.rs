@@ -8,7 +8,7 @@ use crate::client::renewal_period_ms;
 use crate::{Command, JobCommand, duration_text};
 
 /// Begins the ID of each step.
-pub(super) const STEP_PREFIX: &str = "found-";
+const STEP_PREFIX: &str = "found-";
 
 #[derive(Default)]
 struct Step {
@@ -102,7 +102,7 @@ fn late_requests(system: &System<'_>, moves: &[Move], run: &[system::Step]) -> V
 
 impl Story<'_, '_> {
     fn tell(&mut self, (position, next): (usize, Move), before: &State, after: &State) {
-        if let Move::Wait | Move::ExpireKey | Move::Delay(_) = next {
+        if let Move::Wait | Move::ExpireKey | Move::Delay(_) | Move::Skip(_) = next {
             self.waited_ms += after.now_ms - before.now_ms;
             let is_busy = |client: &usize| {
                 !before.is_paused[*client]

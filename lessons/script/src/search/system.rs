@@ -85,6 +85,8 @@ pub(super) struct System<'a> {
     pub(super) first: State,
     /// `None` if no function reads the clock.
     pub(super) deadlines: Option<KnownDeadlines>,
+    /// The length of each [`Move::Skip`].
+    pub(super) skips_ms: Vec<u64>,
     pub(super) reductions: Reductions,
     pub(super) renamer: Renamer,
     /// Whether any ID is [opaque](function::opaque).
@@ -133,7 +135,9 @@ impl<'a> System<'a> {
                 return self.run(state, client.into(), mishap);
             }
             _ if payer.is_some() => None,
-            Move::Wait | Move::ExpireKey | Move::Delay(_) => self.wait(state, next)?,
+            Move::Wait | Move::ExpireKey | Move::Delay(_) | Move::Skip(_) => {
+                self.wait(state, next)?
+            }
             Move::LoseRenewal { watchdog, is_last } => {
                 self.lose_renewal(state, watchdog.into(), is_last)?
             }

@@ -81,6 +81,7 @@ impl<'a> System<'a> {
         let until_ms = match wait {
             Move::ExpireKey => self.key_expiry_ms(state),
             Move::Delay(position) => self.deadlines_ms(state).get(usize::from(position)).copied(),
+            Move::Skip(position) => Some(state.now_ms + self.skips_ms[usize::from(position)]),
             _ => self.next_event_ms(state),
         };
         match until_ms {

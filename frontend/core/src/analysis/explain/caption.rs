@@ -59,6 +59,11 @@ pub(crate) fn of_finding(log: &Playback, names: &Names, finding: &Finding) -> St
     after(cause, damage::sentences(log, names, finding))
 }
 
+/// Only what led to a run's worst damage, for a page that states the damage itself.
+pub fn cause_of_run(log: &Playback, names: &Names) -> Option<String> {
+    Cause::of_finding(log, log.verdict_on(0..log.len()).headline()?, 0).sentence(log, names)
+}
+
 /// The faults among `events` that the transfer of the event at `index` has survived, and its outcome.
 fn of_recovery(
     log: &Playback,

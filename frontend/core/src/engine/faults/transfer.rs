@@ -9,19 +9,10 @@ use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::transfer::awaited_legs;
 use crate::playback::transfer::coordinator;
-use crate::wording::{capitalize, dollars};
+use crate::wording::capitalize;
 
 const AMOUNT: i64 = 30;
 pub(super) const OPENING_BALANCE: i64 = 100;
-
-/// Adds an account, and opens it.
-pub fn open_account(lab: &Lab<'_>, account: NodeId) -> Option<Experiment> {
-    let mut experiment = lab.begin();
-    experiment.send(&lab.client(None)?, open_request(&account));
-    let title = format!("Open account `{}` with {}", account.name(), dollars(OPENING_BALANCE));
-    experiment.actors.push(account);
-    Some(Experiment { title, ..experiment })
-}
 
 fn open_request(account: &NodeId) -> String {
     format!("open {} balance={OPENING_BALANCE}", account.name())

@@ -1,16 +1,11 @@
 use lessons::lesson::Lesson;
 use lessons::scenarios::all_scenarios;
-use script::search::{Search, Status};
-use script::{parse, with_steps};
 
 use super::*;
 use crate::analysis::explain::caption;
-use crate::diagram::layout::grid::tests::check;
 use crate::engine::faults::{self, Experiment, Lab};
 use crate::engine::simulation::{START_MS, Simulation};
 use crate::engine::stage::Place;
-use crate::testing::golden;
-use crate::testing::test_logs::play;
 
 /// The first example's job, before any step.
 fn billing() -> Simulation {
@@ -58,12 +53,9 @@ fn a_pause_in_a_gap_outlasts_the_lock_and_marks_its_line() {
     run(&mut lab, pause);
     let (log, script) = (lab.playback(), lab.script().clone());
     let latest = log.snapshot_at(log.len());
-    let lines = listing(&script, "", &log, &latest).unwrap().lines;
-    let marked = Vec::from_iter(lines.iter().map(|it| (it.markers.len(), it.gap_note.is_some())));
-    assert_eq!(
-        marked[..6],
-        [(0, false), (1, false), (0, false), (0, false), (0, false), (1, true)]
-    );
+    let markers = crate::workbench::gutter::markers(&script, "", &log, &latest);
+    let marked = Vec::from_iter(markers.iter().map(|it| (it.line, it.is_paused)));
+    assert_eq!(marked, [(15, true), (11, false)]);
     let enabled = controls(&script, "", &log, &latest).into_iter().filter(|it| it.is_enabled);
     let cards = enabled.filter(|it| matches!(it.place, Place::Card(_))).map(|it| it.name());
     assert_eq!(Vec::from_iter(cards), ["Step worker-2: lock"]);
@@ -112,55 +104,4 @@ fn a_request_that_times_out_can_be_delivered_after_every_job_has_ended() {
     assert!(caption.contains("timed out") && caption.contains("arrived late"), "{caption}");
     assert!(caption.contains("`stripe.charged` is $98"), "{caption}");
     assert_eq!(plan(&lab, faults::list).follow_ups, []);
-}
-
-/// The explanation of each failing run in the search's own tests, and the report of each other search.
-#[test]
-fn the_modeled_reports_are_explained() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../lessons/script/tests/verdicts");
-    let mut text = String::new();
-    for path in test_support::files(folder, "txt") {
-        let source = std::fs::read_to_string(&path).unwrap();
-        let script = parse(&source).unwrap();
-        let explanation = if source.starts_with("# Broken") {
-            let log = play(script, "");
-            (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), &source));
-            caption::of_events(&log, log.names(), log.latest_step_start(log.len())..log.len())
-                .unwrap()
-        } else {
-            let progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
-            let report = report::of_search(&script, "", &progress);
-            // The bounds have their own test.
-            let caveats = report.text.split("The search tried").next().unwrap();
-            format!("{} {caveats}", report.headline).trim_end().to_owned()
-        };
-        text += &format!("{}\n  {explanation}\n", path.file_stem().unwrap().display());
-    }
-    golden::assert_current("src/engine/job/explanations.txt", &text);
-}
-
-#[test]
-fn a_report_says_holds_only_with_its_bounds() {
-    let text = all_scenarios().next().unwrap().to_string();
-    let fixed = with_steps(&text, "").replace("charge(49)", "charge(49, { key: 'k' })")
-        + "faults pause crash\n";
-    let script = parse(&fixed).unwrap();
-    let mut progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
-    let report = report::of_search(&script, "", &progress);
-    assert_eq!(
-        (report.tone, report.headline.as_str()),
-        (Tone::Protection, "The rule holds, within these bounds.")
-    );
-    assert!(
-        report.text.contains("3 faults in a run: pauses and crashes.")
-            && report.text.contains("left out lost or late messages"),
-        "{}",
-        report.text
-    );
-    use Status::*;
-    for status in [Searching, Broken, Stuck, Inconclusive, Incomplete] {
-        progress.status = status;
-        let report = report::of_search(&script, "", &progress);
-        assert!(report.tone != Tone::Protection && !report.headline.contains("hold"));
-    }
 }

@@ -30,7 +30,7 @@ fn recorded_commands_replay_with_the_same_outcomes() {
     let mut declare = |node| block_on(runner.declare(node, RulesUpdate::default()));
     declare(store.clone()).expect("the name is free");
     declare(store).expect_err("the name is taken");
-    let name = name_for_client(&runner.script().declarations.clients).expect("a name");
+    let name = "B".try_into().expect("a name");
     let client = runner.declare(NodeId::Client(name), RulesUpdate::default());
     block_on(client).expect("the name is free");
     let mut action = |text: &str| {

@@ -66,7 +66,9 @@ fn of_rule(
             let value = if key.as_str() == CHARGED { dollars(value) } else { value.to_string() };
             return format!("`{}.{key}` is {value}", object.name());
         }
-        let key = key.as_str();
+        // A model's counter starts at 0 without a write.
+        let is_counter = rule.code.is_some() && object.object_kind() == Some(ObjectKind::Shard);
+        let (key, value) = (key.as_str(), value.or(is_counter.then_some(0)));
         let value = names.value_read(key, value).map(|value| {
             match rule.is_amount(field) && !names.is_state(key) {
                 true => dollars(value),

@@ -10,16 +10,16 @@ const SOURCE = /^[^.].*\.([cm]?[jt]s|json|sql|txt)$/;
 /**
  * Runs the task now and after each change. A change cancels a run that is still in progress.
  *
- * @param {string} folder
+ * @param {string | string[]} paths a folder of source files, or files with any names
  * @param {(signal: AbortSignal) => Promise<void>} task must not reject
  */
-export async function watch(folder, task) {
-  const watcher = chokidar.watch(folder, {
+export async function watch(paths, task) {
+  const watcher = chokidar.watch(paths, {
     // Network drives send no events.
     backend: "polling",
     ignoreInitial: true,
     ignorePermissionErrors: true,
-    ignored: (path, stats) => Boolean(stats?.isFile()) && !SOURCE.test(basename(path)),
+    ignored: (path, stats) => !Array.isArray(paths) && Boolean(stats?.isFile()) && !SOURCE.test(basename(path)),
   });
   await once(watcher, "ready");
   for (;;) {

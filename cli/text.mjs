@@ -1,4 +1,4 @@
-// Reads the text files of an exercise.
+// Reads a user's text files.
 
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
