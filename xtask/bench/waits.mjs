@@ -10,10 +10,13 @@ import { parseArgs } from "node:util";
 
 import { API_ROWS } from "./waits/api.mjs";
 import { CLI_ROWS } from "./waits/cli.mjs";
+import { EDITOR_ROWS } from "./waits/editor.mjs";
 import { PAGE_ROWS } from "./waits/pages.mjs";
 import { generator } from "./waits/row.mjs";
 
 /** @typedef {import("./waits/row.mjs").Sample} Sample */
+
+const ROWS = [...EDITOR_ROWS, ...PAGE_ROWS, ...API_ROWS, ...CLI_ROWS];
 
 const text = /** @type {const} */ ({ type: "string", default: "" });
 const { values } = parseArgs({ options: { url: text, package: text, seed: text, row: text } });
@@ -43,7 +46,7 @@ function cells(samples) {
 }
 
 console.log(`\nSeed ${seed}\n\n| Wait | Input | Time, ms | Peak memory, MB | Growth |\n|---|---|---|---|---|`);
-for (const row of [...PAGE_ROWS, ...API_ROWS, ...CLI_ROWS].filter(({ name }) => name.includes(values.row))) {
+for (const row of ROWS.filter(({ name }) => name.includes(values.row))) {
   try {
     const samples = [];
     for (const size of row.sizes) {

@@ -2,10 +2,11 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { MODEL_LINES, selling } from "./models.mjs";
 import { TIMEOUT_MS, peakMb } from "./row.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -55,17 +56,17 @@ async function run(cli, cwd, args, ready) {
 
 /**
  * @param {string} name
- * @param {(cli: string, folder: string) => Promise<{ ms: number, mb: number }>} work Gets an empty folder.
+ * @param {(cli: string, folder: string, size: number) => Promise<{ ms: number, mb: number }>} work Gets an empty folder.
+ * @param {number[]} [sizes] Most commands have no input that grows.
  * @returns {import("./row.mjs").Row}
  */
-const row = (name, work) => ({
+const row = (name, work, sizes = [1]) => ({
   name,
-  // None of these commands has an input that grows.
-  sizes: [1],
-  async measure(_, { cli }) {
+  sizes,
+  async measure(size, { cli }) {
     const folder = mkdtempSync(join(tmpdir(), "fencepost-bench-"));
     try {
-      return await work(cli, folder);
+      return await work(cli, folder, size);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -83,6 +84,14 @@ const checkRow = (exercise) =>
 export const CLI_ROWS = [
   row("CLI: `serve`, until it listens", (cli, folder) =>
     run(cli, folder, ["serve", "--port", "0", "--no-open", "--data", "data"], /http:\/\//),
+  ),
+  row(
+    "CLI: `search` a model that holds, in lines",
+    (cli, folder, size) => {
+      writeFileSync(join(folder, "model.ts"), selling(size, 50));
+      return run(cli, folder, ["search", "model.ts"]);
+    },
+    MODEL_LINES,
   ),
   checkRow("renewal"),
   checkRow("deciding-twice"),

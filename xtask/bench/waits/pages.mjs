@@ -20,7 +20,7 @@ const POLLING = { polling: 20 };
  * @param {Context} context
  * @param {(page: Page) => Promise<{ size?: number, ms: number }>} visit
  */
-async function inBrowser({ url }, visit) {
+export async function inBrowser({ url }, visit) {
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu"] });
   try {
     const page = await browser.newPage({ baseURL: url, serviceWorkers: "block", reducedMotion: "reduce" });
@@ -95,27 +95,6 @@ const searchRow = (name, links, button, verdict) => ({
 });
 
 /**
- * A model that holds, so that the search visits every state.
- * @param {string} clients
- * @param {number} stock
- */
-const selling = (clients, stock) => `import { clients, lease, row, rule } from "fencepost";
-const lock = lease();
-const item = row({ stock: ${stock} });
-async function sell() {
-  const token = await lock.acquire(30_000);
-  try {
-    await item.claim(token);
-    const { stock } = await item.read({ token });
-    if (stock > 0) await item.write({ stock: stock - 1 }, { token });
-  } finally {
-    await lock.release(token);
-  }
-}
-clients({ ${clients} });
-rule("Never oversold", () => item.stock >= 0);`;
-
-/**
  * Waits until a lab's page has drawn this many events.
  * @param {Page} page
  * @param {number} events
@@ -188,15 +167,6 @@ export const PAGE_ROWS = [
   scriptRow("Open a script with a watchdog, in waits", [40, 400], (size, random) => {
     return `time held\n${LEASED}A watchdog l\n${lines(size, () => `wait ${20 + random(20)}s`)}`;
   }),
-  searchRow(
-    "Search a model, in states",
-    (random) =>
-      ["A: sell, B: sell", "A: sell, B: sell, C: sell"].map(
-        (clients) => `/lab#${fragmentOf(selling(clients, 10 + random(99)))}`,
-      ),
-    /^Search for a failure/,
-    /That took ([\d,]+) states/,
-  ),
   searchRow(
     "Check a transfer model, in states",
     () => ["/break?rules=repaired&callers=1", "/break?rules=repaired"],
