@@ -41,8 +41,8 @@ fn is_case_number(word: &str) -> bool {
     }
     let digits = word.strip_prefix(|first: char| CASE_PREFIXES.contains(first)).unwrap_or_default();
     (1..=2).contains(&digits.len())
-        // The key, which a clicker sends.
-        && word != "F5"
+        // The keys for a clicker's start, and for the editor's next error.
+        && !["F5", "F8"].contains(&word)
         && !digits.starts_with('0')
         && digits.bytes().all(|digit| digit.is_ascii_digit())
 }
