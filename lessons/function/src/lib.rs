@@ -22,6 +22,7 @@
 //! 3. [`Process::run`], which runs a function up to its next request.
 //! 4. [`compile()`], whose submodules go from the file's top level down to its expressions.
 //! 5. [`Lookahead`], which finds the moments at which the clock changes what a function does.
+//! 6. [`Provenance`], which finds the responses that a request or a branch depends on.
 //!
 //! Invariant: whatever compiles and runs means what it means in Node. Anything else is an [`Error`]
 //! that `catch` cannot see, and is never approximated. Types are skipped, and left to `tsc`.
@@ -39,6 +40,7 @@ pub mod opaque;
 mod operators;
 mod process;
 mod program;
+mod provenance;
 #[cfg(test)]
 mod tests;
 mod typings;
@@ -51,5 +53,6 @@ pub use lookahead::Lookahead;
 pub use model::{Client, Fault, Model, Object, Rule, START_MS};
 pub use process::{Host, NoHost, Passage, Process, Request, Stop};
 pub use program::{Exit, ExitKind, FunctionId, Program, Site, SiteKind};
+pub use provenance::{Input, Provenance, Reliance, Skip};
 pub use typings::typings;
 pub use value::{Thrown, Value};

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::calls::Call;
 use crate::operators::{self, expected};
 use crate::program::Instruction;
-use crate::{Error, Exit, ExitKind, FunctionId, Program, Span, Value, opaque};
+use crate::{Error, Exit, ExitKind, FunctionId, Program, Provenance, Span, Value, opaque};
 
 /// The most instructions between two requests.
 const INSTRUCTIONS_MAX: usize = 100_000;
@@ -81,9 +81,9 @@ pub enum Stop {
 /// The state of a function's run. Equal processes behave alike.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Process {
-    frames: Vec<Frame>,
+    pub(crate) frames: Vec<Frame>,
     /// Each frame's variables, and then its operands.
-    stack: Vec<Value>,
+    pub(crate) stack: Vec<Value>,
     handlers: Vec<Handler>,
     /// While the process waits, the number of values that its instruction has on the stack.
     n_operands: Option<usize>,
@@ -92,12 +92,12 @@ pub struct Process {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Frame {
-    function: FunctionId,
+pub(crate) struct Frame {
+    pub(crate) function: FunctionId,
     /// The address of the next instruction.
-    next: usize,
+    pub(crate) next: usize,
     /// The position of its first variable on the stack.
-    base: usize,
+    pub(crate) base: usize,
 }
 
 /// An open `try`.
@@ -132,12 +132,38 @@ impl Process {
         self.frames.iter().enumerate().map(span).collect()
     }
 
+    /// The call that has led to the innermost function, if named functions call that one in several places.
+    pub fn call_site(&self, program: &Program) -> Option<Span> {
+        let [.., caller, own] = self.frames[..] else { return None };
+        let named = program.functions.iter().filter(|function| !function.name.is_empty());
+        let calls = named.flat_map(|function| &function.code);
+        let calls = calls.filter(
+            |(it, _)| matches!(it, Instruction::Call(callee, _) if *callee == own.function),
+        );
+        let span = program.functions[caller.function].code[caller.next - 1].1;
+        (calls.clone().count() > 1 && calls.into_iter().any(|(_, own)| *own == span))
+            .then_some(span)
+    }
+
     /// Runs up to the next request, sleep or look at the clock, or to the end.
     ///
     /// # Errors
     /// Fails where JavaScript would convert a value, round a number or throw a `TypeError`, and in a
     /// loop without a request. The process is then of no further use.
     pub fn run(&mut self, program: &Program, host: &mut dyn Host) -> Result<Stop, Error> {
+        self.run_traced(program, host, None)
+    }
+
+    /// Like [`Self::run`], and keeps `provenance` up to date.
+    ///
+    /// # Errors
+    /// Fails as `run` does.
+    pub fn run_traced(
+        &mut self,
+        program: &Program,
+        host: &mut dyn Host,
+        mut provenance: Option<&mut Provenance>,
+    ) -> Result<Stop, Error> {
         let mut last_jump = Span::default();
         for _ in 0..INSTRUCTIONS_MAX {
             match self.next(program) {
@@ -150,7 +176,11 @@ impl Process {
                 }
                 _ => {}
             }
-            if let Some(stop) = self.step(program, host)? {
+            let stop = match &mut provenance {
+                Some(provenance) => provenance.follow(self, program, |it| it.step(program, host)),
+                None => self.step(program, host),
+            };
+            if let Some(stop) = stop? {
                 return Ok(stop);
             }
         }
@@ -160,6 +190,11 @@ impl Process {
     /// The next instruction, unless the process has ended.
     pub(crate) fn next<'a>(&self, program: &'a Program) -> Option<&'a (Instruction, Span)> {
         self.frames.last().map(|frame| &program.functions[frame.function].code[frame.next])
+    }
+
+    /// The instructions of the innermost open function.
+    pub(crate) fn code<'a>(&self, program: &'a Program) -> &'a [(Instruction, Span)] {
+        self.frames.last().map_or(&[], |frame| &program.functions[frame.function].code)
     }
 
     /// Executes one instruction, unless the process stops at it.

@@ -18,7 +18,7 @@ mod reads;
 mod restore;
 mod value_names;
 
-use function::Process;
+use function::{Process, Provenance};
 use protocol::fence::FenceReply;
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
@@ -27,7 +27,7 @@ use protocol::object::{Reply, Request};
 use protocol::shard::{MovedOperation, ShardReply};
 use protocol::sim::Answer;
 use protocol::sorted::SortedMap;
-use protocol::trace::{Code, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
+use protocol::trace::{Basis, Code, Marker, MessageId, TraceEvent, TraceKind, ValueNames, Verb};
 use protocol::transaction::account::AccountReply;
 
 use crate::job::JobRun;
@@ -76,6 +76,10 @@ pub struct Client {
     job: JobRun,
     /// The states in which this attempt has begun an iteration of a loop.
     iterations: Vec<Process>,
+    /// What this attempt has computed its values from. A search doesn't follow that.
+    provenance: Option<Provenance>,
+    /// The basis of the next request, if the job sends it.
+    basis: Option<Box<Basis>>,
     next_fault: Option<MessageFault>,
     unreported: Vec<TraceEvent>,
     value_names: ValueNames,
@@ -215,6 +219,8 @@ impl Client {
             n_locks: 0,
             job: JobRun::default(),
             iterations: Vec::new(),
+            provenance: Some(Provenance::default()),
+            basis: None,
             next_fault: None,
             unreported: Vec::new(),
             value_names: ValueNames::default(),
@@ -404,7 +410,10 @@ impl Client {
         let message = Label::try_from(message).unwrap_or_else(|_| self.name.clone());
         let fault = self.next_fault.take();
         self.held_at_send_ms.extend(self.held_ms.map(|held_ms| (message.clone(), held_ms)));
-        let event = self.named(request.sent_to(to.clone()), &request, None);
+        let mut event = self.named(request.sent_to(to.clone()), &request, None);
+        if let TraceKind::RequestSent { basis, .. } = &mut event {
+            *basis = self.basis.take();
+        }
         self.note_renewal(now_ms, &event);
         self.log_event(now_ms, Some(&message), event);
         let fault_event = match fault {

@@ -22,11 +22,13 @@ mod tests;
 use std::sync::Arc;
 
 use function::opaque::{RANDOM_DIGITS, RANDOM_PREFIX};
-use function::{ExitKind, Host, Passage, Process, START_MS, Span, Stop, Value};
+use function::{
+    ExitKind, Host, Input, Passage, Process, Provenance, Reliance, START_MS, Span, Stop, Value,
+};
 use protocol::hash::fnv1a_32;
 use protocol::ids::{Label, Name};
 use protocol::provider::Settlement;
-use protocol::trace::{JobState, JobTurn};
+use protocol::trace::{Basis, Dependency, JobState, JobTurn};
 
 use crate::client::Outcome;
 use crate::{ClientCommand, Script};
@@ -131,6 +133,8 @@ pub struct Turn {
     pub(crate) repeated: Option<Span>,
     /// The exits and assertions that it has passed.
     pub(crate) passed: Vec<Span>,
+    /// See [`JobState::skips`]. Only a step with a provenance has any.
+    pub(crate) skips: Vec<Basis>,
 }
 
 /// The host of one stretch of a client's code.
@@ -141,6 +145,7 @@ struct Tracer<'a> {
     n_retries: u32,
     n_ids: u32,
     turn: Turn,
+    provenance: Option<Provenance>,
 }
 
 /// A process at its next step.
@@ -228,7 +233,7 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// Fails if a request's arguments are invalid. The message starts with their line.
     pub fn next(self, run: &JobRun, clock: Clock) -> Result<Next, String> {
-        let Some(Standing { process, stop, .. }) = self.standing(run, clock)? else {
+        let Some(Standing { process, stop, .. }) = self.standing(run, clock, None)? else {
             return Ok(Next::Nothing);
         };
         Ok(match (stop, run.wakes_at_ms) {
@@ -244,7 +249,7 @@ impl<'a> Interpreter<'a> {
 
     /// Where the client stands. `None` once its job has ended.
     pub fn place(self, run: &JobRun) -> Option<Place> {
-        let Standing { process, stop, .. } = self.standing(run, Clock::default()).ok()??;
+        let Standing { process, stop, .. } = self.standing(run, Clock::default(), None).ok()??;
         let call = match stop {
             Stop::Request(request) => request.call.name,
             Stop::Sleep(_) => "sleep",
@@ -252,6 +257,39 @@ impl<'a> Interpreter<'a> {
         };
         let span = self.span_of(&process);
         Some(Place { line: self.code.step_line(span)?, call, span })
+    }
+
+    /// The line and the inputs of the client's next request.
+    pub(crate) fn basis(
+        self,
+        run: &JobRun,
+        clock: Clock,
+        provenance: &Provenance,
+    ) -> Option<Basis> {
+        let standing = self.standing(run, clock, Some(provenance.clone())).ok()??;
+        let provenance =
+            standing.tracer.provenance.filter(|_| matches!(standing.stop, Stop::Request(_)))?;
+        let basis =
+            self.basis_at(self.span_of(&standing.process), &provenance.inputs(), &provenance)?;
+        let caller = standing
+            .process
+            .call_site(&self.code.model.program)
+            .filter(|_| !self.code.is_converted());
+        Some(Basis { caller: caller.and_then(|span| self.code.step_line(span)), ..basis })
+    }
+
+    fn basis_at(self, span: Span, inputs: &[Reliance], provenance: &Provenance) -> Option<Basis> {
+        let dependency = |(Input { response, field }, check): &Reliance| Dependency {
+            check: check.and_then(|span| self.code.step_line(span)),
+            age: provenance.n_responses() - 1 - response,
+            field: field.as_deref().and_then(|it| it.try_into().ok()),
+        };
+        Some(Basis {
+            line: self.code.step_line(span)?,
+            caller: None,
+            is_loop: false,
+            inputs: inputs.iter().map(dependency).collect(),
+        })
     }
 
     /// Where the log's latest move of the client has left it, or else its start. `None` once its job has
@@ -270,7 +308,7 @@ impl<'a> Interpreter<'a> {
 
     /// Whether the client stands at the line with this index, or further down in the same function.
     pub fn has_reached(self, run: &JobRun, line: usize) -> bool {
-        let standing = self.standing(run, Clock::default()).ok().flatten();
+        let standing = self.standing(run, Clock::default(), None).ok().flatten();
         standing.is_none_or(|it| {
             let trace = it.process.trace(&self.code.model.program);
             trace.into_iter().any(|span| self.code.is_at_or_below(span, line))
@@ -278,7 +316,8 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Takes the result of the [next](Self::next) step, which only a request has, and runs the code
-    /// that follows. Returns `None` if the client stays where it is, to send its request again.
+    /// that follows. Returns `None` if the client stays where it is, to send its request again. A
+    /// search passes no `provenance`, because it explains nothing.
     ///
     /// # Errors
     /// Fails if that code has a mistake. The message starts with its line.
@@ -287,25 +326,38 @@ impl<'a> Interpreter<'a> {
         run: &mut JobRun,
         outcome: Option<&Outcome>,
         clock: Clock,
+        provenance: &mut Option<Provenance>,
     ) -> Result<Option<Turn>, String> {
-        let Some(Standing { mut process, stop, mut tracer }) = self.standing(run, clock)? else {
-            return Ok(None);
-        };
+        let standing = self.standing(run, clock, provenance.clone())?;
+        let Some(Standing { mut process, stop, mut tracer }) = standing else { return Ok(None) };
         let first_id = tracer.n_ids;
-        match (stop, outcome) {
+        let result = match (stop, outcome) {
             (Stop::Request(request), Some(outcome)) => {
                 run.settlement = None;
                 let Some(result) = responses::take(self, run, &request, outcome) else {
                     return Ok(None);
                 };
-                process.resume(result);
+                Some(result)
             }
-            (Stop::Clock, _) => process.resume(Ok(clock.now())),
-            _ if run.wakes_at_ms.take().is_some() => process.resume(Ok(Value::Undefined)),
-            _ => {}
+            (Stop::Clock, _) => Some(Ok(clock.now())),
+            _ => run.wakes_at_ms.take().map(|_| Ok(Value::Undefined)),
+        };
+        if let Some(result) = result {
+            let is_error = result.is_err();
+            process.resume(result);
+            tracer
+                .provenance
+                .iter_mut()
+                .for_each(|it| it.respond(&process, &self.code.model.program, is_error));
         }
         let stop = tracer.run(&mut process, clock, Role::Condition)?;
-        let Tracer { n_ids, mut turn, .. } = tracer;
+        let Tracer { n_ids, mut turn, provenance: mut traced, .. } = tracer;
+        if let Some(traced) = &mut traced {
+            let skips = traced.take_skips().into_iter();
+            turn.skips.extend(skips.filter_map(|it| {
+                Some(Basis { is_loop: it.is_loop, ..self.basis_at(it.span, &it.inputs, traced)? })
+            }));
+        }
         if turn.repeated.is_some() {
             let has_failed = outcome.is_some_and(|it| Response::from(it) != Response::Accepted);
             let is_start = self.start(run, first_id)?.process == process;
@@ -317,7 +369,7 @@ impl<'a> Interpreter<'a> {
                 return Ok(Some(Turn { kind: JobTurn::Retries, ..turn }));
             }
         }
-        run.n_ids = n_ids;
+        (run.n_ids, *provenance) = (n_ids, traced);
         match stop {
             Stop::Request(_) | Stop::Clock => run.stage = Stage::Working(process),
             Stop::Sleep(ms) => {
@@ -357,7 +409,12 @@ impl<'a> Interpreter<'a> {
     }
 
     /// `None` once the job has ended.
-    fn standing(self, run: &JobRun, clock: Clock) -> Result<Option<Standing<'a>>, String> {
+    fn standing(
+        self,
+        run: &JobRun,
+        clock: Clock,
+        provenance: Option<Provenance>,
+    ) -> Result<Option<Standing<'a>>, String> {
         let Standing { mut process, mut tracer, .. } = match &run.stage {
             Stage::Starting => self.start(run, 0)?,
             Stage::Working(process) => {
@@ -366,6 +423,7 @@ impl<'a> Interpreter<'a> {
             }
             Stage::Ended | Stage::Failed(_) => return Ok(None),
         };
+        tracer.provenance = provenance;
         let stop = tracer.run(&mut process, clock, Role::Request)?;
         Ok(Some(Standing { process, stop, tracer }))
     }
@@ -387,10 +445,10 @@ impl<'a> Interpreter<'a> {
     }
 
     fn tracer(self, run: &JobRun, n_ids: u32) -> Tracer<'a> {
-        let (condition, exit, repeated, passed) = Default::default();
-        let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed };
+        let (condition, exit, repeated, passed, skips) = Default::default();
+        let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed, skips };
         let JobRun { hides_ids, n_calls, n_retries, .. } = *run;
-        Tracer { interpreter: self, hides_ids, n_calls, n_retries, n_ids, turn }
+        Tracer { interpreter: self, hides_ids, n_calls, n_retries, n_ids, turn, provenance: None }
     }
 
     /// The innermost code that the user has written, on the way to a process's next step.
@@ -412,7 +470,10 @@ impl Tracer<'_> {
     fn run(&mut self, process: &mut Process, clock: Clock, role: Role) -> Result<Stop, String> {
         let Interpreter { code, .. } = self.interpreter;
         for _ in 0..CLOCK_READS_MAX {
-            match process.run(&code.model.program, self).map_err(|it| code.at(it.span, it))? {
+            let mut provenance = self.provenance.take();
+            let stop = process.run_traced(&code.model.program, self, provenance.as_mut());
+            self.provenance = provenance;
+            match stop.map_err(|it| code.at(it.span, it))? {
                 Stop::Clock if code.role(self.interpreter.span_of(process)) == Some(role) => {
                     process.resume(Ok(clock.now()));
                 }

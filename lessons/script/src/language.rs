@@ -30,7 +30,9 @@ use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
 pub use amend::{amend, with_steps};
-pub use blocks::{ends_in_model, is_model, needs_compiler, start_of_steps, with_model_files};
+pub use blocks::{
+    MODEL_FILE_HEADING, ends_in_model, is_model, needs_compiler, start_of_steps, with_model_files,
+};
 pub use client_command::{ClientCommand, GrantRef, ProviderOperation};
 pub use job::{JobCommand, JobFault, ScriptModel};
 pub use mistakes::{Mistake, mistakes};
@@ -48,6 +50,8 @@ pub use value::{Term, Value, duration_text, parse_duration};
 pub struct Script {
     /// The scenario's title: `title "Two at once"`. A lesson's title is in its Markdown instead.
     pub title: String,
+    /// Set if the text is a model's own file: the number of lines above it, which its editor hides.
+    pub lines_above_file: Option<usize>,
     /// Whether the clocks of leases, lock servers and clients advance only when the script waits:
     /// `time held`.
     pub holds_time: bool,

@@ -444,6 +444,7 @@ impl Request {
             operation: self.operation().into(),
             summary: self.summary(),
             params: Box::new(self.params()),
+            basis: None,
         }
     }
 

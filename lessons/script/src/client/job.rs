@@ -5,7 +5,7 @@
 //!
 //! Invariant: an attempt knows nothing that an earlier one has learned.
 
-use function::SiteKind;
+use function::{Provenance, SiteKind};
 use protocol::ids::{FencingToken, Label, Name};
 use protocol::object::Reply;
 use protocol::provider::Settlement;
@@ -64,6 +64,24 @@ impl Client {
         interpreter.next(&self.job, Clock { run_ms, offset_ms: self.clock_offset_ms })
     }
 
+    /// Logs the next request as the job's, with the responses that it depends on.
+    pub(crate) fn note_basis(&mut self, interpreter: Interpreter<'_>, run_ms: u64) {
+        let clock = Clock { run_ms, offset_ms: self.clock_offset_ms };
+        let provenance = self.provenance.as_ref();
+        self.basis =
+            provenance.and_then(|it| interpreter.basis(&self.job, clock, it)).map(Box::new);
+    }
+
+    /// Undoes [`Self::note_basis`], if the request was never sent.
+    pub(crate) fn drop_basis(&mut self) {
+        self.basis = None;
+    }
+
+    /// Stops following what the job's requests depend on.
+    pub(crate) fn stop_tracing(&mut self) {
+        self.provenance = None;
+    }
+
     /// Makes the job's next request leave its payment processing, if that is a confirmation.
     pub(crate) fn slow_payment(&mut self, settlement: Settlement) {
         self.job.settlement = Some(settlement);
@@ -95,6 +113,7 @@ impl Client {
             input: Some(JobInput { run_ms, response }),
             iteration,
             assertions: held.chain(failed).collect(),
+            skips: turn.skips.clone(),
             ..self.job_state(interpreter)
         };
         let (condition, state) = (turn.condition.map(|it| it.text(&code.source)), Box::new(state));
@@ -172,7 +191,7 @@ impl Client {
     ) -> Result<Option<(Turn, Option<Iteration>)>, String> {
         let (mut run, clock) =
             (self.job.clone(), Clock { run_ms, offset_ms: self.clock_offset_ms });
-        let turn = interpreter.advance(&mut run, outcome, clock)?;
+        let turn = interpreter.advance(&mut run, outcome, clock, &mut self.provenance)?;
         self.job = run;
         let Some(turn) = turn else { return Ok(None) };
         let iteration = turn.repeated.map(|_| match self.job.process() {
@@ -208,6 +227,7 @@ impl Client {
     fn forget_attempt(&mut self) {
         self.tokens.clear();
         self.reads = Reads::default();
+        self.provenance = self.provenance.as_ref().map(|_| Provenance::default());
         self.iterations.clear();
     }
 

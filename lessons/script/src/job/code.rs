@@ -272,6 +272,17 @@ impl<'a> Interpreter<'a> {
         functions.filter(is_shown).map(|function| program.span_of(function)).collect()
     }
 
+    /// For each line of the client's functions, the index by which a step names it, and its number in the
+    /// script.
+    pub fn line_numbers(self) -> Vec<(usize, usize)> {
+        let numbers = |(index, _): (usize, &str)| {
+            let start = self.code.line_starts[index];
+            let span = Span { start, end: start };
+            Some((self.code.step_line(span)?, self.code.number_of(span)))
+        };
+        self.listing().into_iter().filter_map(numbers).collect()
+    }
+
     /// Whether the line with the index `own` is further down in its function than `other`.
     pub fn is_past(self, own: usize, other: usize) -> bool {
         let start = |line: usize| {

@@ -56,6 +56,9 @@ pub fn is_model(text: &str) -> bool {
         || text.contains("fencepost") && lines(text).take_while(|it| !is_heading(it)).any(is_import)
 }
 
+/// Starts a script that consists of a model's own file and one run.
+pub const MODEL_FILE_HEADING: &str = "model # followed by its run\n";
+
 /// Whether a script's last model lacks its `end model`.
 pub fn ends_in_model(text: &str) -> bool {
     matches!(blocks(text).last(), Some((_, Block::Model { is_closed: false, .. })))

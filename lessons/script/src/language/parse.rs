@@ -18,7 +18,7 @@ use protocol::invariant::{Invariant, RULES_MAX};
 use protocol::provider::Settlement;
 use protocol::trace::DeliveryMode;
 
-use super::blocks::{Block, blocks};
+use super::blocks::{Block, MODEL_FILE_HEADING, blocks, is_model};
 use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
@@ -44,7 +44,9 @@ const MISPLACED_DECLARATION: &str =
 
 /// Parses a script. Returns the first error, with its line number.
 pub fn parse(text: &str) -> Parsed<Script> {
-    let mut script = Script::default();
+    let lines_above_file =
+        text.starts_with(MODEL_FILE_HEADING).then_some(1).or_else(|| is_model(text).then_some(0));
+    let mut script = Script { lines_above_file, ..Script::default() };
     for (number, block) in blocks(text) {
         let line = match block {
             Block::Line(line) => normalize::normalize_punctuation(line),

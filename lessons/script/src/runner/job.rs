@@ -39,7 +39,10 @@ impl<D: Driver + 'static> Runner<D> {
                 _ => {
                     let at = interpreter.code.at(place.span, "");
                     let next = own.next_step(interpreter, run_ms)?;
-                    let outcome = self.take_step(client, next).await.map_err(|it| at + &it)?;
+                    own.note_basis(interpreter, run_ms);
+                    let outcome = self.take_step(client, next).await;
+                    self.client_mut(client)?.drop_basis();
+                    let outcome = outcome.map_err(|it| at + &it)?;
                     if *command == JobCommand::CrashAfterNext {
                         return Box::pin(self.run_job(client, &JobCommand::Crash)).await;
                     }

@@ -132,6 +132,7 @@ impl<'a> Clients<'a> {
     /// Stores a state of the client at `position`.
     pub(super) fn add(&mut self, position: usize, mut client: Client) -> Id {
         client.reported(u64::MAX);
+        client.stop_tracing();
         let entry = self.states.entry((position, client.job_memory()));
         let position = entry.index();
         entry.or_insert(client);

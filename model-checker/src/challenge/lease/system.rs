@@ -209,7 +209,7 @@ impl LeaseGame {
         let (clock, own) = (state.clock(), &mut state.clients[client]);
         let turn = self
             .interpreter(client)
-            .advance(&mut own.job, received.as_ref(), clock)
+            .advance(&mut own.job, received.as_ref(), clock, &mut None)
             .expect(RUNS)?;
         own.has_given_up = turn.kind == JobTurn::Stops;
         Some(turn.kind)

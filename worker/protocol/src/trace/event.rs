@@ -17,7 +17,7 @@ mod message_params;
 mod upgrade;
 
 pub use code::Code;
-pub use job_state::{Iteration, JobInput, JobState, JobTurn};
+pub use job_state::{Basis, Dependency, Iteration, JobInput, JobState, JobTurn};
 pub use kind::TraceKind;
 pub use message_params::MessageParams;
 pub use note::{Marker, Note};

@@ -7,8 +7,8 @@ use serde::Serialize;
 use strum::IntoStaticStr;
 
 use super::{
-    Code, CrashPoint, DeliveryMode, GrantedBy, JobState, JobTurn, MessageId, MessageParams, Note,
-    RequestParams, Storage, Verb,
+    Basis, Code, CrashPoint, DeliveryMode, GrantedBy, JobState, JobTurn, MessageId, MessageParams,
+    Note, RequestParams, Storage, Verb,
 };
 use crate::control::Fault;
 use crate::fence::{Columns, Filter, RowStatement};
@@ -45,6 +45,9 @@ pub enum TraceKind {
         /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(rename = "asked", default, deserialize_with = "crate::json::default_if_null")]
         params: Box<RequestParams>,
+        /// Present if a function has sent it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        basis: Option<Box<Basis>>,
     },
     /// The network dropped the request.
     RequestDropped {
