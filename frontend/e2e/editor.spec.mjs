@@ -1,6 +1,7 @@
 // The sandbox's editor: its errors, its completions, and its gutter as the run's listing.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { until } from "../../worker/tests/support.mjs";
@@ -80,6 +81,23 @@ test("a script's commands complete with its own names, and Enter still ends a li
       .locator(".stage-caption")
       .getByText(/A pauses/)
       .waitFor();
+  }));
+
+test("a race is explained with its lines, and the diagram links its stale read", () =>
+  browser.visit({}, async (page) => {
+    const editor = await open(page);
+    await editor.fill(await readFile("lessons/scenes/models/oversold.ts", "utf8"));
+    await page
+      .locator(".stage-caption")
+      .getByText(/^A read item.stock = 1 on line 8, B subtracted 1/)
+      .waitFor();
+    assert.equal(await page.locator(".links .stale").count(), 2);
+    await button(page, "Why?").click();
+    const [lesson, story] = await page.locator(".why-answer").allInnerTexts();
+    assert.match(lesson, /^A's write on line 10 relied on the check on line 9, but B changed item.stock/);
+    assert.match(story, /B read item.stock = 1 on line 8.*item.stock is -1\.$/);
+    const [dialog, code] = await Promise.all([page.getByRole("dialog"), editor.field].map((it) => it.boundingBox()));
+    assert.ok(dialog.x >= code.x + code.width, "the answer leaves its lines in view");
   }));
 
 test("selecting an arrow highlights the line that sent it", () =>

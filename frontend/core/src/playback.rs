@@ -20,6 +20,8 @@ pub(crate) mod cause;
 mod client;
 mod consequences;
 mod emphasis;
+pub mod explanation;
+pub(crate) mod history;
 mod host_state;
 mod entry;
 mod fold;
@@ -42,7 +44,6 @@ pub mod transfer;
 pub mod verdict;
 
 pub use client::{Activity, Client};
-pub(crate) use consequences::lost_updates;
 pub use emphasis::{Consequence, Emphasis, Tone};
 pub use host_state::HostState;
 pub(crate) use host_state::{is_partition, is_storage_loss};

@@ -1,5 +1,6 @@
 //! Formats names, durations and numbers for display.
 
+use function::START_MS;
 use protocol::fence::{Columns, row_text};
 use protocol::ids::{Label, NodeId, ObjectKind};
 pub use protocol::provider::dollars;
@@ -140,12 +141,13 @@ pub(crate) fn possessive(sender: Option<&str>) -> String {
     sender_name(sender) + "'s"
 }
 
-/// A duration in a readable unit: `0.4 s`, `12 s`, `3 min`.
+/// A duration in a readable unit: `0.4 s`, `12 s`, `3 min`, `24 h`.
 pub fn span(ms: u64) -> String {
     match ms {
         0..10_000 => format!("{:.1} s", ms as f64 / 1000.0),
         10_000..120_000 => format!("{} s", ms / 1000),
-        _ => format!("{} min", ms / 60_000),
+        120_000..7_200_000 => format!("{} min", ms / 60_000),
+        _ => format!("{} h", ms / 3_600_000),
     }
 }
 
@@ -161,8 +163,27 @@ pub fn round_span(ms: u64) -> String {
         ..10_000 if (ms + 50) % 1_000 < 100 => format!("{} s", (ms + 50) / 1_000),
         120_000..600_000 if ms % 60_000 >= 1_000 => format!("{} s", ms / 1_000),
         3_600_000.. if ms % 3_600_000 < 60_000 => format!("{} h", ms / 3_600_000),
+        7_200_000.. => format!("{} h {} min", ms / 3_600_000, ms / 60_000 % 60),
         _ => span(ms),
     }
+}
+
+/// Replaces each number that is a model's `Date.now()`, give or take ten years: `start + 10min`.
+pub(crate) fn with_times(text: &str) -> String {
+    const RANGE_MS: u64 = 10 * 365 * 24 * 3_600_000;
+    let word = |word: &str| {
+        let digits = word.trim_end_matches(',');
+        let Some(ms) = digits.parse::<i64>().ok().filter(|it| it.abs_diff(START_MS) < RANGE_MS)
+        else {
+            return word.to_owned();
+        };
+        let (sign, offset_ms) = (if ms < START_MS { '-' } else { '+' }, ms.abs_diff(START_MS));
+        let offset = script::duration_text(offset_ms);
+        let time =
+            if offset_ms == 0 { "start".to_owned() } else { format!("start {sign} {offset}") };
+        word.replace(digits, &time)
+    };
+    Vec::from_iter(text.split(' ').map(word)).join(" ")
 }
 
 /// A clock's offset: `clock +2 h`.

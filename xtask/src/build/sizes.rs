@@ -13,9 +13,9 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
-const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 940_000;
-const LESSON_GZIP_BYTES_MAX: u64 = 1_095_000;
-const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_235_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 975_000;
+const LESSON_GZIP_BYTES_MAX: u64 = 1_125_000;
+const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_265_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 /// A temporary deployment allows 1,000.

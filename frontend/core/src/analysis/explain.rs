@@ -20,7 +20,6 @@ use crate::wording::capitalize;
 
 pub mod caption;
 pub mod excerpt;
-mod missing_safeguard;
 mod outcome;
 pub mod scaling;
 pub mod stake;

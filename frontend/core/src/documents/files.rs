@@ -2,10 +2,8 @@
 //!
 //! Both are stored, linked and exported as one script, so every reader of scripts takes them.
 
-use script::Mistake;
+use script::{MODEL_FILE_HEADING as HEADING, Mistake};
 
-/// Starts a script that consists of a model's file and its run.
-const HEADING: &str = "model # followed by its run\n";
 const END: &str = "end model\n";
 
 /// One of the editor's tabs.

@@ -10,16 +10,14 @@ use protocol::transaction::account::Account;
 
 use super::Playback;
 use super::emphasis::{Consequence, Tone};
+use super::explanation::label;
 use super::object::{Object, State};
 use super::snapshot::Snapshot;
 use super::transfer::coordinator;
 use super::verdict::{Finding, Verdict};
 use crate::wording::dollars;
 
-mod harm;
 mod protection;
-
-pub(crate) use harm::lost_updates;
 
 /// Bounds every list here, so that a long log costs constant time per event.
 const REMEMBERED_MAX: usize = 64;
@@ -54,7 +52,7 @@ impl Playback {
         let by_node = findings.chunk_by(|a, b| a.node == b.node);
         by_node
             .filter_map(<[_]>::last)
-            .map(|worst| (*worst, harm::current(worst, self.names())))
+            .map(|worst| (*worst, label::current(worst, self.names())))
             .collect()
     }
 
@@ -84,10 +82,10 @@ impl Playback {
         let protections =
             standing.protections.iter().filter(|shown| shown.since >= Some(events.start));
         let imbalances = self.imbalances(events.end).into_iter();
-        let ranked = (current.into_iter().map(|it| harm::current(it, self.names())))
+        let ranked = (current.into_iter().map(|it| label::current(it, self.names())))
             .chain(protections.chain(&standing.stuck).cloned())
-            .chain(imbalances.map(|(resource, surplus)| harm::imbalance(resource, surplus)))
-            .chain(earlier.into_iter().filter_map(|it| harm::earlier(it, self.names())));
+            .chain(imbalances.map(|(resource, surplus)| label::imbalance(resource, surplus)))
+            .chain(earlier.into_iter().filter_map(|it| label::earlier(it, self.names())));
         let mut shown: Vec<Consequence> = Vec::new();
         for consequence in ranked {
             if shown.iter().all(|other| other.node != consequence.node) {

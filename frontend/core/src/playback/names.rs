@@ -8,8 +8,9 @@ use std::sync::Arc;
 use protocol::ids::{FencingToken, NodeId, ObjectKind};
 use protocol::trace::ValueNames;
 
-use crate::wording::{capitalize, named};
+use crate::wording::capitalize;
 
+mod model;
 mod values;
 
 /// The IDs in the examples, challenges and counterexamples, without any number at their end.
@@ -48,6 +49,8 @@ pub struct Names {
     story: Vec<(NodeId, String)>,
     badges: Arc<Vec<(NodeId, Badge)>>,
     values: Arc<ValueNames>,
+    /// Empty unless the reader has the model's file in view.
+    model: Arc<model::ModelNames>,
 }
 
 impl Names {
@@ -124,18 +127,18 @@ impl Names {
     pub fn short(&self, node: &NodeId) -> String {
         match self.role(node) {
             Some(role) => capitalize(role.strip_prefix("the ").unwrap_or(&role)),
-            None => node.name().to_owned(),
+            None => self.identifier(node).to_owned(),
         }
     }
 
     /// The node in a sentence: `client A`, `the lock service`. An ID is in backticks.
     pub fn phrase(&self, node: &NodeId) -> String {
-        self.role(node).unwrap_or_else(|| named(node))
+        self.role(node).unwrap_or_else(|| self.declared_as(node))
     }
 
     /// What a client holds at `node`, in a sentence: `the lease`.
     pub(crate) fn lease(&self, node: &NodeId) -> String {
-        self.role(node).map_or_else(|| named(node), |_| "the lease".to_owned())
+        self.role(node).map_or_else(|| self.declared_as(node), |_| "the lease".to_owned())
     }
 
     /// `None` if the node is called by its ID.

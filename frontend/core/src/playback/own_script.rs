@@ -46,6 +46,7 @@ impl Snapshot {
                 None => "job ended".to_owned(),
             });
         }
+        self.emphasis.names.use_model(script, variant);
         self.emphasis.names.hides_tokens = !code.makes_request("acquire");
         let objects = code.model.objects.iter().zip(&code.nodes).filter(|_| code.is_converted());
         for (key, node) in

@@ -7,12 +7,13 @@ use similar::{ChangeTag, TextDiff};
 
 use super::findings::{Answer, Failure, Subject};
 use super::{gutter, verdict};
-use crate::analysis::explain::{caption, stake};
+use crate::analysis::explain::{caption, stake, why};
 use crate::diagram::sequence::{self, Content, labels};
 use crate::documents::Files;
 use crate::engine::simulation::{Preview, START_MS, Simulation};
 use crate::engine::stage::{Change, Report};
 use crate::export::mermaid;
+use crate::playback::{Playback, Snapshot};
 use crate::wording::plain;
 
 /// The unchanged lines that a diff shows around each change.
@@ -99,7 +100,7 @@ fn body(report: &Report) -> impl Iterator<Item = &str> {
 
 fn listed_run(path: &str, subject: &Subject, progress: &Progress) -> Option<String> {
     let text = subject.with_run(&progress.steps);
-    let (script, Preview { log, snapshot, caption }) =
+    let (script, Preview { log, snapshot, .. }) =
         (parse(&text).ok()?, preview(&text, &subject.variant)?);
     let (names, rows) =
         (&snapshot.emphasis.names, sequence::rows(&log, &snapshot, log.steps().first()?.start));
@@ -118,7 +119,12 @@ fn listed_run(path: &str, subject: &Subject, progress: &Progress) -> Option<Stri
             _ => format!("    {:width$}  {}", "", labels::with_names(row, &label, names)),
         });
     }
-    Some(format!("{}\n\n{}", lines.join("\n"), plain(&caption)).trim_end().to_owned())
+    Some(format!("{}\n\n{}", lines.join("\n"), plain(&explanation(&log, &snapshot))))
+}
+
+/// The answer to "Why?".
+fn explanation(log: &Playback, snapshot: &Snapshot) -> String {
+    Vec::from_iter(why::answer(log, snapshot).paragraphs()).join("\n\n")
 }
 
 /// The failure as Mermaid, the change since then, and the verdict. `earlier` is the failure of an
@@ -153,7 +159,10 @@ pub fn markdown(
 fn drawn_run(subject: &Subject, progress: &Progress) -> Vec<String> {
     let run = preview(&subject.with_run(&progress.steps), &subject.variant);
     let blocks = run.map(|it| {
-        [fenced("mermaid", &mermaid::diagram(&it.log, &it.snapshot)), sentence(&it.caption)]
+        [
+            fenced("mermaid", &mermaid::diagram(&it.log, &it.snapshot)),
+            sentence(&explanation(&it.log, &it.snapshot)),
+        ]
     });
     blocks.into_iter().flatten().filter(|it| !it.is_empty()).collect()
 }

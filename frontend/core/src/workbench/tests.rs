@@ -7,9 +7,10 @@ use super::edits::with_faults;
 use super::findings::{Answer, Failure, Findings, Subject, split_found};
 use super::printout::{self, Printout};
 use super::{gutter, verdict};
-use crate::analysis::explain::caption;
+use crate::analysis::explain::{caption, why};
 use crate::diagram::layout::grid::tests::check;
 use crate::documents::{Files, Part};
+use crate::engine::simulation::Preview;
 use crate::playback::Tone;
 use crate::testing::golden;
 use crate::testing::test_logs::play;
@@ -257,10 +258,9 @@ fn the_modeled_reports_are_explained() {
         let source = std::fs::read_to_string(&path).unwrap();
         let script = parse(&source).unwrap();
         let explanation = if source.starts_with("# Broken") {
-            let log = play(script, "");
+            let Preview { log, snapshot, caption } = printout::preview(&source, "").unwrap();
             (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), &source));
-            caption::of_events(&log, log.names(), log.latest_step_start(log.len())..log.len())
-                .unwrap()
+            format!("{caption}\n  Why? {}", why::answer(&log, &snapshot).text())
         } else {
             let progress = Search::new(&script, "").unwrap().advance(usize::MAX).unwrap();
             let report = verdict::of_search(&script, "", &progress);
@@ -269,7 +269,15 @@ fn the_modeled_reports_are_explained() {
                 Status::Holds => report.text.split_once(". ").unwrap().1,
                 _ => &report.text,
             };
+            let run =
+                printout::preview(&Subject::of(&source, "").unwrap().with_run(&progress.steps), "");
+            let wait = run.filter(|_| progress.status == Status::Stuck).map(|it| {
+                let cause = caption::cause_of_run(&it.log, &it.snapshot.emphasis.names)
+                    .unwrap_or(progress.steps.clone());
+                format!("\n  {cause}\n  Why? {}", why::answer(&it.log, &it.snapshot).text())
+            });
             format!("{} {caveats}", report.headline).trim_end().to_owned()
+                + &wait.unwrap_or_default()
         };
         text += &format!("{}\n  {explanation}\n", path.file_stem().unwrap().display());
     }

@@ -24,7 +24,8 @@ pub(super) fn content(
     open: RwSignal<bool>,
 ) -> AnyView {
     let answer = explain::why::answer(&playback.read_untracked(), &snapshot.read_untracked());
-    let text = answer.text();
+    let paragraph = |text: String| view! { <p class="why-answer">{with_code(&text)}</p> };
+    let paragraphs = answer.paragraphs().map(paragraph).collect_view();
     Effect::new(move |_| untrack(|| rows.mark(answer.events.clone())));
     show(Subject::Run);
     let marked =
@@ -50,7 +51,7 @@ pub(super) fn content(
         move || standings.get().into_iter().map(|it| invariant(it, go_to)).collect_view();
     view! {
         <div class="why">
-            <p class="why-answer">{with_code(&text)}</p>
+            {paragraphs}
             <ol class="why-rows" aria-label="Marked rows">{marked}</ol>
             {move || rejected.get().into_iter().map(card).collect_view()}
             <h3>"Invariants"</h3>
@@ -62,7 +63,7 @@ pub(super) fn content(
     .into_any()
 }
 
-/// The index of the last rejection of each kind, which the answer is about,, and how many the same rule made.
+/// The index of the last rejection of each kind, which the answer is about, and how many the same rule made.
 fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usize)> {
     let kind_at = |index: usize| {
         let event = log.event(index)?;

@@ -11,13 +11,13 @@ use protocol::transaction::Decision;
 use super::outcome::{Effect, Outcome, is_write_result};
 use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::diagram::sequence::{self, Part, Row};
-use crate::playback::cause::Cause;
+use crate::playback::cause::{Cause, Length};
+use crate::playback::explanation::Explanation;
 use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::{Finding, Verdict, transaction_of};
 use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::wording::{capitalize, earlier_imbalance, signed_dollars};
 
-pub(super) mod damage;
 mod transfer;
 
 /// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
@@ -55,13 +55,15 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
 
 /// What led to a finding, and what it did.
 pub(crate) fn of_finding(log: &Playback, names: &Names, finding: &Finding) -> String {
-    let cause = Cause::of_finding(log, finding, 0).sentence(log, names);
-    after(cause, damage::sentences(log, names, finding))
+    Explanation::of(log, finding, 0).caption(names)
 }
 
-/// Only what led to a run's worst damage, for a page that states the damage itself.
+/// Only what led to a run's worst damage or to its endless wait, for a page that states that itself.
 pub fn cause_of_run(log: &Playback, names: &Names) -> Option<String> {
-    Cause::of_finding(log, log.verdict_on(0..log.len()).headline()?, 0).sentence(log, names)
+    match Explanation::of_run(log) {
+        Some(explanation) => explanation.opening(names),
+        None => Cause::of_wait(log, 0..log.len())?.0.text(Length::Caption, log, names),
+    }
 }
 
 /// The faults among `events` that the transfer of the event at `index` has survived, and its outcome.
@@ -159,20 +161,20 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
     let (fault, headline) = (outcome.fault, outcome.verdict.headline());
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
-    let cause = match (headline, &outcome.effect) {
+    let explanation = headline.map(|finding| Explanation::of(log, finding, 0));
+    let cause = match (&explanation, &outcome.effect) {
         // The fault's own sentence says how the transfer moved on.
-        (Some(finding), Effect::Transfer { .. }) => {
-            Cause::of_finding(log, finding, 0).before(fault)
-        }
-        (Some(finding), _) => Cause::of_finding(log, finding, 0),
+        (Some(it), Effect::Transfer { .. }) => it.cause.clone().before(fault),
+        (Some(it), _) => it.cause.clone(),
         (None, Effect::Takeover { grant: index, .. } | Effect::Response(index)) => {
             Cause::of_event(log, *index, 0)
         }
         (None, Effect::None) => Cause::of_event(log, fault, 0),
         (None, Effect::Transfer { .. }) => Cause::default(),
     };
-    let mut sentences = Vec::from_iter(cause.sentence(log, names));
-    if is_untold(&fault) && cause.events().all(|index| index != fault) {
+    let length = explanation.as_ref().map_or(Length::Faults, Explanation::length);
+    let mut sentences = Vec::from_iter(cause.text(length, log, names));
+    if is_untold(&fault) && cause.events(length).all(|index| index != fault) {
         sentences.push(opening(log, names, outcome));
     }
     sentences.extend(companions(log, names, outcome));
@@ -202,7 +204,7 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
                 .extend(transfer::result(log, outcome, progress).filter(|_| headline.is_none()));
         }
     }
-    sentences.extend(headline.map(|finding| damage::sentences(log, names, finding)));
+    sentences.extend(explanation.map(|it| it.result(names)));
     sentences.join(" ")
 }
 

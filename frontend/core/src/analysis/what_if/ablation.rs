@@ -64,7 +64,7 @@ impl Ablation {
 /// The kinds of event that led to the worst damage.
 fn links(log: &Playback) -> Vec<LinkKind> {
     let worst = log.verdict_on(0..log.len()).headline();
-    let links = worst.into_iter().flat_map(|finding| Cause::of_finding(log, finding, 0).links);
+    let links = worst.into_iter().flat_map(|finding| Cause::of_finding(log, finding, 0).faults);
     links.map(|link| link.kind).collect()
 }
 

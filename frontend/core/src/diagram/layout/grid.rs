@@ -25,6 +25,7 @@ mod printed;
 mod remarks;
 mod rows;
 mod slots;
+mod stale_read;
 mod text;
 
 pub use held::Held;
@@ -103,7 +104,7 @@ pub struct Grid {
     pub transfers: Vec<NodeId>,
     pub ground: Vec<Group>,
     pub bars: Vec<Bar>,
-    /// The lines that join rows: brackets, and late messages on their way.
+    /// The lines that join rows: brackets, late messages on their way, and a stale read with its use.
     pub links: Group,
     /// One for each slot that has rows.
     pub entries: Vec<Entry>,
@@ -298,6 +299,7 @@ impl Grid {
         self.ground = ground::draw(&self);
         self.bars = bars::draw(&self, log, snapshot, &placed);
         self.links = arrows::links(&self, &placed);
+        self.links.shapes.extend(stale_read::draw(&self, log, snapshot, &placed));
         self
     }
 

@@ -14,6 +14,7 @@ use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Snapshot, State};
 use crate::wording::{
     decision_name, dollars, message_name, round_span, short_token, signed_dollars, token_label,
+    with_times,
 };
 
 /// The label of the row at `position`. An author's wording replaces the derived one.
@@ -32,7 +33,7 @@ pub fn label(rows: &[Row<'_>], position: usize, snapshot: &Snapshot) -> String {
             lost(name, arrow.call.operation, *loss)
         }
         (Some(label), _) => label.clone(),
-        (None, _) => derived(row, snapshot),
+        (None, _) => with_times(&derived(row, snapshot)),
     };
     match row.skipped_ms {
         Some(ms) => format!("{} · {label}", skipped(ms)),

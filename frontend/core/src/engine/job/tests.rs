@@ -71,7 +71,7 @@ fn a_pause_in_a_gap_outlasts_the_lock_and_marks_its_line() {
     };
     assert_eq!(n_sent(&lab.playback()), n_sent(&log), "a resume sends nothing");
     let caption = choose(&mut lab, "Run the rest of worker-1's job");
-    assert!(caption.starts_with("worker-1 paused, its lock expired"), "{caption}");
+    assert!(caption.contains("and paused, and its lock expired"), "{caption}");
     assert!(caption.contains("`stripe.charged` is $98"), "{caption}");
 }
 

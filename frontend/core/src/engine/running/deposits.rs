@@ -224,7 +224,8 @@ impl Deposits {
         let reason =
             reasons.fold(None, Option::or).or(Damage::of(actor, effect).map(StopReason::Damage));
 
-        self.story.cause = effect.cause.map(str::to_owned);
+        (self.story.cause, self.story.loss) =
+            (effect.cause.map(str::to_owned), effect.loss.cloned());
 
         let outcome = effect.outcome?;
         let response = Response::from(outcome);

@@ -19,6 +19,16 @@ pub(super) struct Effect<'a> {
     pub verdict: &'a Verdict<'a>,
     /// What led to the run's damage, or else to the request that those events stopped.
     pub cause: Option<&'a str>,
+    /// What those events have done to a balance.
+    pub loss: Option<&'a Loss>,
+}
+
+/// The damage to a balance, as every page words it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Loss {
+    pub headline: String,
+    /// What the writer or the ledger didn't know.
+    pub flaw: Option<String>,
 }
 
 /// How a system repeats a cue.

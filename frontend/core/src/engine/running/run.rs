@@ -14,11 +14,14 @@ use script::{Command, Script, parse};
 
 use super::deposits::CLIENTS;
 use super::model::Effect;
+use super::model::Loss;
 use super::record::OPENING_BALANCE;
 use super::{Actor, Design, Move, Player, Record, System, transfers};
 use crate::engine::command;
+use crate::playback::Names;
 use crate::playback::Playback;
 use crate::playback::cause::Cause;
+use crate::playback::explanation::write;
 use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::Verdict;
 
@@ -100,8 +103,9 @@ impl<D: Driver + 'static> Run<D> {
         let events = self.read_log().await?;
         let verdict = self.log.verdict_on(self.log.len() - events.len()..self.log.len());
         let cause = self.cause(&verdict);
-        let (outcome, cause) = (outcome.as_ref(), cause.as_deref());
-        let effect = Effect { outcome, events: &events, verdict: &verdict, cause };
+        let (outcome, cause, loss) = (outcome.as_ref(), cause.as_deref(), self.loss(&verdict));
+        let effect =
+            Effect { outcome, events: &events, verdict: &verdict, cause, loss: loss.as_ref() };
         if let Some(command) = self.system.apply(next, effect) {
             self.execute(command).await?;
             self.read_log().await?;
@@ -120,9 +124,20 @@ impl<D: Driver + 'static> Run<D> {
             }
             None => Cause::of_finding(log, verdict.headline()?, 0),
         };
-        let snapshot =
-            cause.events().next().map(|_| self.system.record.design.snapshot(log, log.len()))?;
-        cause.sentence(log, &snapshot.emphasis.names)
+        cause.faults.first().and_then(|_| cause.sentence(log, &self.names()))
+    }
+
+    /// See [`Effect::loss`].
+    fn loss(&self, verdict: &Verdict<'_>) -> Option<Loss> {
+        let (log, finding) = (&self.log, verdict.headline()?);
+        let headline = write::headline(log, finding)?;
+        let (cause, names) = (Cause::of_finding(log, finding, 0), self.names());
+        let repeat = || cause.repeat.map(|updates| write::repeat(log, &names, updates));
+        Some(Loss { headline, flaw: cause.outdated_read(log, &names).or_else(repeat) })
+    }
+
+    fn names(&self) -> Names {
+        self.system.record.design.snapshot(&self.log, self.log.len()).emphasis.names
     }
 
     /// An ordinary script that repeats the run, and asserts each response. It has the clients' function,

@@ -80,7 +80,7 @@ impl Page {
                 system.record
             );
             *self = Self::start(&run.system().record, self.player.clone());
-            oracle::Coverage::default().check(self);
+            oracle::check(self);
         }
         self
     }
@@ -141,7 +141,7 @@ impl Page {
 
     fn settle(&mut self) -> &mut Self {
         while self.beat() {
-            oracle::Coverage::default().check(self);
+            oracle::check(self);
         }
         self
     }

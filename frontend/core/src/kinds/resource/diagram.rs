@@ -9,6 +9,7 @@ use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Icon, Moment};
 use crate::playback::{Code, Names, Object, Resource, State, Tone};
 use crate::wording::short_token;
+use crate::wording::with_times;
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind, names: &Names) -> Option<String> {
     use TraceKind::*;
@@ -100,7 +101,7 @@ fn row_card(resource: &Resource, names: &Names) -> Card {
     let mut lines = Vec::new();
     for (name, value) in resource.row.iter().flatten() {
         let position = if Some(name.as_str()) == latest { 0 } else { lines.len() };
-        lines.insert(position, format!("{name} = {value}"));
+        lines.insert(position, with_times(&format!("{name} = {value}")));
     }
     let mut lines = lines.into_iter();
     let first = lines.next().unwrap_or_else(|| row_text(resource.row.as_ref()));

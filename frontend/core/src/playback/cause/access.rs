@@ -1,77 +1,108 @@
-//! Reads and writes of stored values, alike for a resource's keys and for its row's columns.
+//! What a response tells a client about an object, and which events change that.
 
-use protocol::fence::{Change, Column, Columns};
-use protocol::ids::{Label, NodeId};
-use protocol::trace::TraceKind::*;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::fence::Columns;
+use protocol::ids::Label;
+use protocol::trace::TraceKind::{self, *};
 
-/// The values that an event has read.
-pub(super) fn values_read(event: &TraceKind) -> Columns {
-    match event {
-        ValueRead { key, value: Some(value), .. } => single(key, *value),
-        RowSelected { columns: Some(columns), .. } => columns.clone(),
-        _ => Columns::new(),
-    }
+use crate::playback::{Playback, is_storage_loss};
+
+/// A part of an object's state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Subject<'a> {
+    /// A key, a column, or how often a provider has performed an action.
+    Value(&'a Label),
+    /// Whether the row exists.
+    Row,
+    Draft(u64),
 }
 
-/// The values that an event has stored. A deleted row's columns count as null.
-pub(super) fn values_written(event: &TraceKind) -> Columns {
-    match event {
-        WriteApplied { key, value, .. } => single(key, *value),
-        RowModified { before: Some(before), after: None, .. } => {
-            let mut columns = before.clone();
-            columns.values_mut().for_each(|value| *value = Column::Null);
-            columns
-        }
-        _ => event.stored_columns().unwrap_or_default(),
-    }
-}
-
-/// The keys or columns that a write has changed, or would have changed if it was rejected.
-pub(super) fn targets(event: &TraceKind) -> Vec<Label> {
-    match event {
-        WriteRefused { key, .. } => vec![key.clone()],
-        RowRejected { statement, columns, .. } => match &statement.change {
-            Some(Change::Delete) => columns.iter().flatten().map(|it| it.0.clone()).collect(),
-            Some(change) => change.operands().into_iter().map(|it| it.0.clone()).collect(),
-            None => Vec::new(),
-        },
-        _ => values_written(event).into_keys().collect(),
-    }
-}
-
-fn single(key: &Label, value: i64) -> Columns {
-    let mut columns = Columns::new();
-    columns.insert(key.clone(), Column::Number(value));
-    columns
-}
-
-/// What a read has seen. Two reads are equal if they saw the same state.
-#[derive(PartialEq)]
-pub(super) enum Observation<'a> {
-    /// An object's key, with its version.
-    Key(&'a NodeId, &'a Label, u64),
-    /// An object's row. It has no version, so its columns are compared.
-    Row(&'a NodeId, Option<&'a Columns>),
-}
-
-impl<'a> Observation<'a> {
-    pub(super) fn of(event: &'a TraceEvent) -> Option<Self> {
-        match &event.kind {
-            ValueRead { key, version, .. } => Some(Self::Key(&event.node, key, *version)),
-            RowSelected { columns, .. } => Some(Self::Row(&event.node, columns.as_ref())),
-            _ => None,
-        }
-    }
-
-    /// Whether `event` writes the key or the row that was read.
-    pub(super) fn is_written_by(&self, event: &TraceEvent) -> bool {
-        match (self, &event.kind) {
-            (Self::Key(node, own, _), WriteApplied { key, .. }) => {
-                (*node, *own) == (&event.node, key)
+impl<'a> Subject<'a> {
+    /// What a client learns from the response to `event`, if it uses this field of it.
+    pub(super) fn of(event: &'a TraceKind, field: Option<&'a Label>) -> Option<Self> {
+        Some(match event {
+            RowSelected { columns: Some(columns), .. }
+            | RowModified { after: Some(columns), .. } => {
+                field.filter(|it| columns.contains_key(it)).map_or(Self::Row, Self::Value)
             }
-            (Self::Row(node, _), RowModified { .. }) => **node == event.node,
-            _ => false,
+            RowRejected { filter: Some(filter), .. } => Self::Value(&filter.column),
+            RowSelected { .. } | RowModified { .. } | RowRejected { .. } => Self::Row,
+            ValueRead { key, .. } | WriteRefused { key, .. } | WriteRepeated { key, .. } => {
+                Self::Value(key)
+            }
+            EffectReplayed { draft: Some(draft), .. }
+            | EffectRefused { draft: Some(draft), .. }
+            | DraftProcessing { draft, .. }
+            | DraftRetrieved { draft, .. } => Self::Draft(*draft),
+            EffectsCounted { action, .. } | EffectReplayed { action, .. } => Self::Value(action),
+            _ => return None,
+        })
+    }
+
+    /// Whether an event at the same object changes it.
+    pub(super) fn is_changed_by(self, event: &TraceKind) -> bool {
+        match (self, event) {
+            (Self::Value(own), RowModified { before, after, .. }) => {
+                let value = |row: &Option<Columns>| row.as_ref()?.get(own).cloned();
+                value(before) != value(after)
+            }
+            (Self::Row, RowModified { before, after, .. }) => before.is_some() != after.is_some(),
+            (
+                Self::Draft(own),
+                EffectPerformed { draft: Some(draft), .. }
+                | DraftProcessing { draft, .. }
+                | DraftFailed { draft },
+            ) => own == *draft,
+            (Self::Value(own), _) if written(event).contains(own) => true,
+            _ => is_storage_loss(event),
         }
     }
+}
+
+/// The keys, columns or action that an update names.
+pub(super) fn written(event: &TraceKind) -> Vec<Label> {
+    match event {
+        WriteApplied { key, .. }
+        | OperationApplied { key, .. }
+        | EffectPerformed { action: key, .. } => vec![key.clone()],
+        RowModified { before: Some(before), after: None, .. } => before.keys().cloned().collect(),
+        _ => event.stored_columns().unwrap_or_default().into_keys().collect(),
+    }
+}
+
+/// The update that the one at `index` repeats or follows: the one with its idempotency key or its draft,
+/// or else one of its key.
+pub(crate) fn rival(log: &Playback, index: usize) -> Option<usize> {
+    let event = &log.at(index).kind;
+    log.previous(index, |earlier| match (earlier, event) {
+        (
+            EffectPerformed { action, idempotency_key: key, draft, .. },
+            EffectPerformed { action: own, idempotency_key: own_key, draft: own_draft, .. }
+            | EffectReplayed { action: own, idempotency_key: own_key, draft: own_draft, .. },
+        ) => (own, own_key, own_draft) == (action, key, draft),
+        (
+            WriteApplied { write_id: first, .. } | OperationApplied { op_id: first, .. },
+            WriteRepeated { write_id: id, .. }
+            | OperationRepeated { op_id: id, .. }
+            | WriteConflicted { write_id: id, .. }
+            | OperationConflicted { op_id: id }
+            | OperationApplied { op_id: Some(id), .. },
+        ) => first.as_ref() == Some(id),
+        (
+            WriteApplied { key, .. } | OperationApplied { key, .. },
+            WriteApplied { key: own, .. } | OperationApplied { key: own, .. },
+        ) => own == key,
+        _ => false,
+    })
+}
+
+/// The event of the request behind the change at `index`. For a settlement, that is the confirmation that
+/// started it.
+pub(super) fn origin(log: &Playback, index: usize) -> usize {
+    let (EffectPerformed { draft: Some(own), is_settlement: true, .. }
+    | DraftFailed { draft: own }) = log.at(index).kind
+    else {
+        return index;
+    };
+    log.previous(index, |kind| matches!(kind, DraftProcessing { draft, .. } if *draft == own))
+        .unwrap_or(index)
 }

@@ -1,213 +1,295 @@
 //! Words a cause. Each clause states what the log shows, and none guesses what a client meant.
 
 use protocol::ids::ObjectKind;
-use protocol::trace::{TraceKind, Verb};
+use protocol::trace::{JobTurn, TraceKind};
 use protocol::transaction::Decision;
 
-use super::keys::key_of;
 use super::locks::{holder, tenures};
-use super::{Cause, Link, LinkKind, LockEnd, Mishap, sender};
+use super::phrases::Voice;
+use super::requests::next_step;
+use super::{Cause, Link, LinkKind, LockEnd, Mishap};
 use crate::playback::trip::Trip;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Code, Names, Playback, is_storage_loss};
-use crate::wording::{capitalize, decision_name, dollars, message_name, quoted_row, round_span};
+use crate::wording::{capitalize, decision_name, dollars, key_or_draft, list, literal, round_span};
 
-/// A sentence has the latest clauses of a longer chain.
-const CLAUSES_MAX: usize = 4;
+/// A sentence that has more events ends where the subject changes. A text that has only faults is one
+/// sentence, with the latest of a longer chain.
+const PREDICATES_MAX: usize = 4;
+
+/// How much of a cause a text has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Length {
+    /// The faults, for a text that says itself what the clients did.
+    Faults,
+    /// The faults and the first flaw.
+    Caption,
+    Whole,
+}
+
+impl Length {
+    pub(super) fn n_flaws(self) -> usize {
+        match self {
+            Self::Faults => 0,
+            Self::Caption => 1,
+            Self::Whole => 3,
+        }
+    }
+}
+
+/// What one subject did, in a row.
+struct Clause {
+    subject: String,
+    predicates: Vec<String>,
+}
 
 impl Cause {
-    /// The chain as one sentence, with names in backticks. `None` if the log shows no fault.
+    /// The faults as one sentence, with names in backticks. `None` if the log shows none.
     pub(crate) fn sentence(&self, log: &Playback, names: &Names) -> Option<String> {
-        let mut all: Vec<(&Link, String)> = Vec::new();
-        for link in &self.links {
-            let clause = link.clause(log, names);
-            // A quorum's servers each have the same event.
-            all.retain(|(_, earlier)| *earlier != clause);
-            all.push((link, clause));
+        self.text(Length::Faults, log, names)
+    }
+
+    /// The events in their order. `None` if there are none.
+    pub(crate) fn text(&self, length: Length, log: &Playback, names: &Names) -> Option<String> {
+        let mut clauses = clauses(&self.links(length), Voice { log, names });
+        let mut sentences: Vec<&[Clause]> = Vec::new();
+        if length == Length::Faults {
+            clauses.drain(..clauses.len().saturating_sub(PREDICATES_MAX));
+            sentences.push(&clauses);
+        } else {
+            let (mut start, mut n_predicates) = (0, 0);
+            for (position, clause) in clauses.iter().enumerate() {
+                n_predicates += clause.predicates.len();
+                if n_predicates > PREDICATES_MAX && position > start {
+                    sentences.push(&clauses[start..position]);
+                    (start, n_predicates) = (position, clause.predicates.len());
+                }
+            }
+            sentences.push(&clauses[start..]);
         }
-        // Pronouns come last, because the clause that "its" refers to may have been dropped.
-        let (mut clauses, mut subject) = (Vec::<String>::new(), None);
-        let shown = &all[all.len().saturating_sub(CLAUSES_MAX)..];
-        for (position, (link, clause)) in shown.iter().enumerate() {
-            if let Some(last) = clauses.last_mut()
-                && link.ends_timeout(shown[position - 1].0, log)
+        let sentences = sentences.into_iter().map(|it| sentence(it, names));
+        (!clauses.is_empty()).then(|| Vec::from_iter(sentences).join(" "))
+    }
+}
+
+fn clauses(links: &[&Link], voice: Voice<'_>) -> Vec<Clause> {
+    let (log, mut said) = (voice.log, Vec::<(&Link, String, String)>::new());
+    let is_same_trip = |one: &Link, other: &Link| {
+        log.trip(one.index).is_some()
+            && log.trip(one.index).map(Trip::key) == log.trip(other.index).map(Trip::key)
+    };
+    for link in links {
+        let (mut subject, mut predicate) = link.words(voice);
+
+        let previous = said.last().filter(|it| is_same_trip(it.0, link)).map(|it| &it.0.kind);
+        match (&link.kind, previous) {
+            (LinkKind::GiveUp, _)
+                if said.last().is_some_and(|it| matches!(it.0.kind, LinkKind::Skip(_))) =>
             {
-                *last += " and then arrived late";
                 continue;
             }
-            let rest = subject.and_then(|name| clause.strip_prefix(&format!("{name}'s ")));
-            clauses.push(rest.map_or_else(|| clause.clone(), |rest| format!("its {rest}")));
-            subject = matches!(link.kind, LinkKind::Pause | LinkKind::ClockBack)
-                .then(|| log.at(link.index).node.name());
+            // The update's own clause says that it was sent.
+            (LinkKind::Resend { .. }, _)
+                if links.iter().any(|it| it.is_access() && is_same_trip(it, link)) =>
+            {
+                continue;
+            }
+            (LinkKind::Network(Mishap::ResponseLost), Some(LinkKind::Update)) => {
+                (subject, predicate) = (voice.client(link.index), "got no response".to_owned())
+            }
+            (LinkKind::Network(Mishap::Late), Some(LinkKind::Network(_))) => {
+                predicate.insert_str(0, "then ")
+            }
+            (LinkKind::Update, _)
+                if said.iter().any(|it| it.1 == subject && it.2.starts_with(&predicate)) =>
+            {
+                predicate += " again"
+            }
+            // A quorum's servers each have the same event.
+            _ if !link.is_access() => said.retain(|it| (&it.1, &it.2) != (&subject, &predicate)),
+            _ => {}
         }
-        let (last, others) = clauses.split_last()?;
-        let chain = match others {
-            [] => last.clone(),
-            _ => format!("{}, and {last}", others.join(", ")),
-        };
-        // A client's name keeps its case.
-        let starts_with_client =
-            chain.split([' ', '\'']).next().is_some_and(|it| names.badge(it).is_some());
-        Some(if starts_with_client { chain } else { capitalize(&chain) } + ".")
+        said.push((link, subject, predicate));
     }
+    let mut clauses: Vec<Clause> = Vec::new();
+    for (_, subject, predicate) in said {
+        match clauses.last_mut().filter(|last| last.subject == subject) {
+            Some(last) => last.predicates.push(predicate),
+            None => clauses.push(Clause { subject, predicates: vec![predicate] }),
+        }
+    }
+    clauses
+}
+
+fn sentence(clauses: &[Clause], names: &Names) -> String {
+    let mut parts = Vec::new();
+    for (position, Clause { subject, predicates }) in clauses.iter().enumerate() {
+        // After "A acquired B's lock", "its" could be either's.
+        let owner = clauses[..position]
+            .last()
+            .filter(|it| it.predicates.iter().all(|it| !it.contains("'s ")));
+        let rest = owner.and_then(|it| subject.strip_prefix(&format!("{}'s ", it.subject)));
+        let subject = rest.map_or_else(|| subject.clone(), |rest| format!("its {rest}"));
+        parts.push(format!("{subject} {}", list(predicates)));
+    }
+    let last = parts.pop().unwrap_or_default();
+    let chain = if parts.is_empty() { last } else { format!("{}, and {last}", parts.join(", ")) };
+    // A client's name keeps its case.
+    let starts_with_client =
+        chain.split([' ', '\'']).next().is_some_and(|it| names.badge(it).is_some());
+    (if starts_with_client { chain } else { capitalize(&chain) }) + "."
 }
 
 impl Link {
-    /// Whether this is the arrival of the request that has timed out in `earlier`.
-    fn ends_timeout(&self, earlier: &Self, log: &Playback) -> bool {
-        earlier.kind == LinkKind::Network(Mishap::TimedOut)
-            && self.kind == LinkKind::Network(Mishap::Late)
-            && log.trip(earlier.index).map(Trip::key) == log.trip(self.index).map(Trip::key)
-    }
-
-    fn clause(&self, log: &Playback, names: &Names) -> String {
-        let event = log.at(self.index);
-        let node = names.phrase(&event.node);
-        let client = || sender(event).unwrap_or_else(|| "a client".to_owned());
+    /// Its subject and its predicate.
+    pub(super) fn words(&self, voice: Voice<'_>) -> (String, String) {
+        let (Voice { log, names }, index) = (voice, self.index);
+        let (event, said) = (log.at(index), |subject: &str, predicate: &str| {
+            (subject.to_owned(), predicate.to_owned())
+        });
+        let (node, client) = (names.phrase(&event.node), voice.client(index));
         match &self.kind {
-            LinkKind::Pause => format!("{} paused", event.node.name()),
+            LinkKind::Read(column) => voice.access(index, column.as_ref()),
+            LinkKind::Update => voice.access(index, None),
+            LinkKind::Skip(line) => (client, skip(voice, index, *line)),
+            LinkKind::Loop(line) => {
+                (client, format!("stayed in its loop{}", voice.on_line(&event.node, Some(*line))))
+            }
+            LinkKind::StartOver => said(&client, "started over"),
+            LinkKind::GiveUp => said(&client, "gave up"),
+            LinkKind::Pause => said(&client, "paused"),
+            LinkKind::Wait(ms) => (round_span(*ms), "passed".to_owned()),
             LinkKind::LockLost(holder, how) => {
-                let noun = lock_noun(log, holder, self.index);
+                let noun = lock_noun(log, holder, index);
                 let lock = format!("{holder}'s {noun}");
                 match how {
-                    LockEnd::Expired => format!("{lock} expired"),
-                    LockEnd::ClockJump => {
-                        format!("the clock of {node} jumped past the expiry of {lock}")
-                    }
-                    LockEnd::Forgotten => format!("{node} crashed and forgot {lock}"),
-                    LockEnd::Deleted => format!("{lock} was deleted"),
-                    LockEnd::ReleasedEarly => format!("{holder} released its {noun}"),
-                    LockEnd::Released => format!("{} released {lock}", client()),
+                    LockEnd::Expired => said(&lock, "expired"),
+                    LockEnd::ClockJump => (
+                        format!("the clock of {node}"),
+                        format!("jumped past the expiry of {lock}"),
+                    ),
+                    LockEnd::Forgotten => (node, format!("crashed and forgot {lock}")),
+                    LockEnd::Deleted => said(&lock, "was deleted"),
+                    LockEnd::ReleasedEarly => said(holder, &format!("released its {noun}")),
+                    LockEnd::Released => (client, format!("released {lock}")),
                 }
             }
             LinkKind::Takeover(holder) => {
-                format!("{holder} acquired the {}", lock_noun(log, holder, self.index + 1))
+                said(holder, &format!("acquired the {}", lock_noun(log, holder, index + 1)))
             }
-            LinkKind::TokenReuse(holder) => format!("{holder} was granted the same token"),
-            LinkKind::Network(mishap) => network_clause(log, names, self.index, *mishap),
-            LinkKind::Resend { is_retry: true } => format!("{} retried", client()),
-            LinkKind::Resend { .. } => format!("{} sent another", client()),
+            LinkKind::TokenReuse(holder) => said(holder, "was granted the same token"),
+            LinkKind::Network(mishap) => network(voice, index, *mishap),
+            LinkKind::Resend { is_retry } => {
+                said(&client, if *is_retry { "retried" } else { "sent another" })
+            }
             LinkKind::KeyExpired => {
-                format!("{node} forgot {} after 24 h", key_of(&event.kind).unwrap_or_default())
+                let key = if let TraceKind::KeyForgotten { idempotency_key } = &event.kind {
+                    Some(idempotency_key)
+                } else {
+                    None
+                };
+                (node, format!("forgot {} after 24 h", key_or_draft(key, None).unwrap_or_default()))
             }
-            LinkKind::OtherKey { first, second } => {
-                let key = |at: &usize| key_of(&log.at(*at).kind).unwrap_or("no key".to_owned());
-                format!(
-                    "{} used {} where the earlier call had {}",
-                    client(),
-                    key(second),
-                    key(first)
+            LinkKind::ClockBack => (format!("{client}'s clock"), "was set back".to_owned()),
+            LinkKind::Crash if event.node.is_client() => {
+                let last =
+                    log.previous(index, |kind| matches!(kind, TraceKind::RequestSent { .. }));
+                // In a loop, the next line can be the last one.
+                let line = next_step(log, &event.node, index)
+                    .filter(|next| {
+                        last.and_then(|at| voice.basis(at)).is_none_or(|it| it.1.line != next.line)
+                    })
+                    .and_then(|next| names.line_number(&event.node, next.line));
+                (
+                    client,
+                    line.map_or("crashed".to_owned(), |line| format!("crashed before line {line}")),
                 )
             }
-            LinkKind::Access => match &event.kind {
-                TraceKind::ValueRead { key, value: Some(value), .. } => {
-                    let value = names.keyed_value(key.as_str(), *value);
-                    format!("{} read {value} from {node}", client())
-                }
-                TraceKind::WriteApplied { key, value, .. } => {
-                    let value = names.keyed_value(key.as_str(), *value);
-                    format!("{} stored {value} in {node}", client())
-                }
-                TraceKind::RowSelected { columns, .. } => {
-                    format!("{} read {} from {node}", client(), quoted_row(columns.as_ref()))
-                }
-                TraceKind::RowModified { after: None, .. } => {
-                    format!("{} deleted the row of {node}", client())
-                }
-                kind @ TraceKind::RowModified { .. } => {
-                    format!(
-                        "{} stored {} in {node}",
-                        client(),
-                        quoted_row(kind.stored_columns().as_ref())
-                    )
-                }
-                _ => String::new(),
-            },
-            LinkKind::Rejection => match Code::of(&event.kind) {
-                Code::NotClaimed => format!("{node} rejected {}'s unclaimed write", client()),
-                _ => format!("{node} rejected {}'s write", client()),
-            },
-            LinkKind::Repeat => format!("{} sent the same request again", client()),
-            LinkKind::SharedRead(other) => match &event.kind {
-                TraceKind::ValueRead { key, .. } => {
-                    format!("{other} and {} both read `{key}` before either changed it", client())
-                }
-                _ => format!("{other} and {} both read {node} before either changed it", client()),
-            },
-            LinkKind::ClockBack => format!("{}'s clock was set back", event.node.name()),
-            LinkKind::Crash if event.node.is_client() => format!("{} crashed", event.node.name()),
             LinkKind::Crash if is_storage_loss(&event.kind) => {
-                let before = log.snapshot_at(self.index);
+                let before = log.snapshot_at(index);
                 let balance = before.account(&event.node).and_then(|account| account.balance);
                 let money =
                     balance.map(|it| format!(" with its {}", dollars(it))).unwrap_or_default();
-                format!("{node} crashed and lost its storage{money}")
+                (node, format!("crashed and lost its storage{money}"))
             }
-            LinkKind::Crash => match logged_decision(log, self.index) {
+            LinkKind::Crash => match logged_decision(log, index) {
                 Some(decision) => {
-                    format!("{node} crashed after logging {}", decision_name(decision))
+                    (node, format!("crashed after logging {}", decision_name(decision)))
                 }
-                None => format!("{node} crashed"),
+                None => said(&node, "crashed"),
             },
-            LinkKind::Guess => guess_clause(log, names, self.index),
+            LinkKind::Guess => guess(log, names, index),
         }
     }
 }
 
-fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -> String {
-    let request = log.trip(index).map_or("a request".to_owned(), |trip| {
-        let (message, to) = (&trip.message, names.phrase(&trip.message.to));
-        let noun = match &message.operation {
-            Verb::Apply => "update",
-            Verb::Select => "read",
-            Verb::Modify => "write",
-            Verb::Renew => "renewal",
-            Verb::Confirm => "confirmation",
-            Verb::Lock => "lock request",
-            Verb::Acquire => "acquire request",
-            Verb::Create | Verb::Count | Verb::Retrieve => "request",
-            other => other.as_str(),
-        };
-        match message.client() {
-            _ if message.is_rpc() => format!("the {} to {to}", message_name(&message.operation)),
-            Some(client) => format!("{}'s {noun} to {to}", client.name()),
-            None => format!("a request to {to}"),
+fn skip(voice: Voice<'_>, index: usize, line: usize) -> String {
+    let event = voice.log.at(index);
+    let place = voice.on_line(&event.node, Some(line));
+    match &event.kind {
+        TraceKind::JobMoved { state, .. } if state.assertions.iter().any(|(_, holds)| !holds) => {
+            format!("failed its assertion{place}")
         }
-    });
-    match (mishap, &log.at(index).kind) {
-        (Mishap::Lost, _) => format!("{request} was lost"),
-        (Mishap::Failed, _) => format!("{request} failed"),
-        (Mishap::ResponseLost, _) => format!("the response to {request} was lost"),
-        (Mishap::TimedOut, _) => format!("{request} timed out"),
-        (Mishap::Late, _) if log.trip(index).is_some_and(|trip| trip.copy > 0) => {
-            "the duplicate arrived late".to_owned()
+        TraceKind::JobMoved { turn: JobTurn::Stops, condition: Some(condition), .. }
+            if place.is_empty() =>
+        {
+            format!("exited early because `{}`", literal(condition))
         }
-        (Mishap::Late, _) => format!("{request} arrived late"),
-        (Mishap::Duplicated, _) => format!("the network duplicated {request}"),
+        TraceKind::JobMoved { turn: JobTurn::Stops, .. }
+        | TraceKind::JobMoved { condition: Some(_), .. } => format!("exited early{place}"),
+        _ => format!("skipped the code behind the condition{place}"),
+    }
+}
+
+fn network(voice: Voice<'_>, index: usize, mishap: Mishap) -> (String, String) {
+    let request = voice.request(index);
+    let predicate = match (mishap, &voice.log.at(index).kind) {
+        (Mishap::Lost, _) => "was lost".to_owned(),
+        (Mishap::Failed, TraceKind::ReplyFailed { from, reason: Code::Down })
+            if voice.names.has_model() =>
+        {
+            format!("failed because {} was down", voice.names.phrase(from))
+        }
+        (Mishap::Failed, _) => "failed".to_owned(),
+        (Mishap::ResponseLost, _) => {
+            return (format!("the response to {request}"), "was lost".to_owned());
+        }
+        (Mishap::TimedOut, _) => "timed out".to_owned(),
+        (Mishap::Late, _) => return (voice.actor(index), "arrived late".to_owned()),
+        (Mishap::Duplicated, _) => {
+            return ("the network".to_owned(), format!("duplicated {request}"));
+        }
         (
             _,
             TraceKind::RequestDelayed { delay_ms, .. } | TraceKind::MessageDelayed { delay_ms, .. },
-        ) => format!("{request} was delayed by {}", round_span(*delay_ms)),
-        (Mishap::Delayed, _) => format!("{request} was delayed"),
-    }
+        ) => {
+            format!("was delayed by {}", round_span(*delay_ms))
+        }
+        (Mishap::Delayed, _) => "was delayed".to_owned(),
+    };
+    (request, predicate)
 }
 
-fn guess_clause(log: &Playback, names: &Names, index: usize) -> String {
+fn guess(log: &Playback, names: &Names, index: usize) -> (String, String) {
     let event = log.at(index);
     let participant = names.phrase(&event.node);
     let actor = if names.has_no_operator { "the added code" } else { "an operator" };
-    let (clause, guess) = match &event.kind {
-        TraceKind::HoldResolved { decision, .. } => {
-            (format!("{actor} forced {} at {participant}", decision_name(*decision)), decision)
-        }
+    let (subject, predicate, guess) = match &event.kind {
+        TraceKind::HoldResolved { decision, .. } => (
+            actor.to_owned(),
+            format!("forced {} at {participant}", decision_name(*decision)),
+            decision,
+        ),
         TraceKind::DecidedAlone { decision, .. } => {
-            (format!("{participant} timed out and chose {}", decision_name(*decision)), decision)
+            (participant, format!("timed out and chose {}", decision_name(*decision)), decision)
         }
-        _ => return String::new(),
+        _ => return Default::default(),
     };
     match logged_decision(log, index).filter(|logged| logged != guess) {
-        Some(logged) => format!("{clause} against the logged {}", decision_name(logged)),
-        None => clause,
+        Some(logged) => {
+            (subject, format!("{predicate} against the logged {}", decision_name(logged)))
+        }
+        None => (subject, predicate),
     }
 }
 
@@ -225,7 +307,7 @@ fn logged_decision(log: &Playback, index: usize) -> Option<Decision> {
 }
 
 /// What the client's latest lock before `end` is called.
-fn lock_noun(log: &Playback, client: &str, end: usize) -> &'static str {
+pub(super) fn lock_noun(log: &Playback, client: &str, end: usize) -> &'static str {
     let latest = tenures(log, end).rfind(|it| holder(it) == client);
     if latest.is_some_and(|it| it.node.object_kind() == Some(ObjectKind::Server)) {
         "lock"

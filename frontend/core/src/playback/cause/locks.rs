@@ -2,11 +2,13 @@
 
 use protocol::trace::{JobTurn, TraceKind, Verb};
 
-use super::{LinkKind, LockEnd, Mishap, Search, mishap, sender};
+use super::delivery::mishap;
+use super::walk::Walk;
+use super::{FlawKind, LinkKind, LockEnd, Mishap, sender};
 use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::{Playback, is_storage_loss};
 
-impl Search<'_> {
+impl Walk<'_> {
     /// Adds how the clients behind these events lost a lock, and who took it.
     pub(super) fn locks(&mut self, events: &[usize]) {
         let log = self.log;
@@ -16,12 +18,20 @@ impl Search<'_> {
         for &index in events {
             let Some(client) = sender(log.at(index)) else { continue };
             let sent = log.trip(index).map_or(index, |trip| trip.message.sent);
-            let mut seen = Vec::new();
-            let mut latest = None;
+            let read = self.flaws.iter().find_map(|flaw| match flaw.kind {
+                FlawKind::Outdated { read, used, .. } if used == index => Some(read),
+                _ => None,
+            });
+            let (mut seen, mut latest) = (Vec::new(), None);
             for own in tenures(log, sent).rev().filter(|it| holder(it) == client) {
-                // A lock that had ended before the client took its latest one belongs to earlier work.
+                // A lock that had ended before the client took its latest one belongs to earlier work,
+                // unless the request relies on a read from under that lock.
                 let latest = *latest.get_or_insert(own.start);
-                if seen.contains(&&own.node) || own.end.is_some_and(|end| end < latest) {
+
+                let has_read = read.is_some_and(|read| own.is_open_at(read));
+                if !has_read
+                    && (seen.contains(&&own.node) || own.end.is_some_and(|end| end < latest))
+                {
                     continue;
                 }
                 seen.push(&own.node);
@@ -35,14 +45,40 @@ impl Search<'_> {
                 }
                 if let Some((end, next)) = own.end.zip(next)
                     && is_own_release(log, own)
-                    && (sent..index).contains(&end)
+                    && (read.unwrap_or(sent)..index).contains(&end)
                     && next.start < index
                 {
                     self.add(end, LinkKind::LockLost(client.clone(), LockEnd::ReleasedEarly));
                     self.add(next.start, LinkKind::Takeover(holder(next).to_owned()));
                 }
+                // A lock protects no read that came before it.
+                if read.is_some_and(|read| read < own.start) {
+                    self.add(own.start, LinkKind::Takeover(client.clone()));
+                }
             }
         }
+    }
+
+    /// Whether the [links](Self::locks) show that the client behind the event at `index` had lost its lock.
+    pub(super) fn is_unlocked(&self, index: usize) -> bool {
+        let client = sender(self.log.at(index));
+        let own =
+            self.faults.iter().filter(|link| link.index < index).filter_map(|link| {
+                match &link.kind {
+                    LinkKind::LockLost(holder, _) if Some(holder) == client.as_ref() => {
+                        Some(link.index)
+                    }
+                    _ => None,
+                }
+            });
+        let latest = tenures(self.log, index).rfind(|it| Some(holder(it)) == client.as_deref());
+        let Some((lost, latest)) = own.max().zip(latest) else { return false };
+        // A request that follows its client's release was never meant to be under the lock.
+        let requests = self.requests();
+        let has_released = requests.behind(self.log, index).is_some_and(|own| {
+            requests.later(own.client, latest.start).any(|it| it.is_release() && it.sent < own.sent)
+        });
+        latest.start < lost && !has_released
     }
 
     /// Adds how the holder before the grant or the majority at `index` lost its lock.
@@ -96,17 +132,17 @@ impl Search<'_> {
         let is_loss =
             |at: &usize| log.at(*at).node == first.node && is_storage_loss(&log.at(*at).kind);
         if let Some(loss) = (first.start..second.start).rfind(is_loss)
-            && self.links.iter().all(|link| link.index != loss)
+            && self.faults.iter().all(|link| link.index != loss)
         {
             self.add(loss, LinkKind::Crash);
         }
         let client = holder(second).to_owned();
-        self.links.retain(|link| link.kind != LinkKind::Takeover(client.clone()));
+        self.faults.retain(|link| link.kind != LinkKind::Takeover(client.clone()));
         self.add(second.start, LinkKind::TokenReuse(client));
     }
 
     /// Adds the pause that `client` is in at the event `index`.
-    pub(super) fn pause(&mut self, client: &str, index: usize) {
+    fn pause(&mut self, client: &str, index: usize) {
         let is_own = |it: &&Interval| {
             it.kind == IntervalKind::Paused && it.node.name() == client && it.is_open_at(index)
         };

@@ -1,5 +1,4 @@
-//! Finds the earlier events that a finding or a rejection itself refers to. No other event counts as
-//! a cause.
+//! Finds the earlier events that a finding or a rejection itself refers to.
 //!
 //! Events are indexes. The searches for payments and decisions go back no further than `start`.
 
@@ -18,11 +17,7 @@ impl Playback {
         let mut events = vec![finding.index, finding.violated_at];
         let earlier = start..finding.index;
         match &finding.damage {
-            Damage::Write(write) => {
-                events.extend(write.lost.iter().chain(&write.replaced).map(|update| update.index));
-                events.extend(write.basis.filter(|_| !write.lost.is_empty()));
-                events.extend(write.original);
-            }
+            Damage::Write(write) => events.extend(write.lost.iter().map(|update| update.index)),
             Damage::BrokenRule(broken) => events.extend(&broken.1.changes),
             Damage::RepeatedLeg(_) | Damage::OverdrawnBy(_) => {
                 events.extend(self.payments(&finding.node, earlier).next());

@@ -4,7 +4,7 @@ use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 
 use super::Answer;
-use super::history::{History, is_decision};
+use crate::playback::history::{History, is_decision};
 use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::is_storage_loss;
 use crate::playback::transfer::coordinator;

@@ -6,8 +6,8 @@ use protocol::trace::TraceKind::*;
 use protocol::transaction::Decision;
 
 use super::Answer;
-use super::history::{History, is_decision, is_yes_vote};
 use crate::analysis::narration::explain_late_write;
+use crate::playback::history::{History, is_decision, is_yes_vote};
 use crate::playback::{Code, is_storage_loss};
 use crate::wording::{capitalize, decision_name, literal};
 

@@ -1,14 +1,14 @@
 //! Explains the latest step's last rejection or deduplicated retry.
 
-use protocol::ids::{Label, NodeId};
+use protocol::ids::NodeId;
 use protocol::trace::TraceKind::{self, *};
 
 use super::Answer;
-use super::history::History;
-use crate::analysis::explain::missing_safeguard::newer_access;
 use crate::analysis::narration::sentence_with_code;
 use crate::playback::Code;
-use crate::playback::cause::Cause;
+use crate::playback::cause::{Cause, rival};
+use crate::playback::explanation::safeguard::newer_access;
+use crate::playback::history::History;
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::fenced_by;
@@ -42,7 +42,7 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
 fn check(history: History<'_>, index: usize) -> Option<Answer> {
     let (client, object, kind) = (history.client(index), history.node(index), history.kind(index));
     let lease = history.lease(index);
-    let original = |id| history.previous(index, |earlier| idempotency_key(earlier) == Some(id));
+    let original = || rival(history.log, index).filter(|at| *at >= history.start);
     Some(match (kind, Code::of(kind)) {
         (WriteRepeated { write_id: id, .. } | OperationRepeated { op_id: id, .. }, _) => {
             Answer::new(format!(
@@ -50,7 +50,7 @@ fn check(history: History<'_>, index: usize) -> Option<Answer> {
                  duplicate, and returned the original result without applying it again.",
                 literal(id.as_str())
             ))
-            .citing(original(id))
+            .citing(original())
         }
         (WriteConflicted { write_id: id, .. } | OperationConflicted { op_id: id }, _) => {
             Answer::new(format!(
@@ -58,7 +58,7 @@ fn check(history: History<'_>, index: usize) -> Option<Answer> {
                  no retry of that one, so it was rejected.",
                 literal(id.as_str())
             ))
-            .citing(original(id))
+            .citing(original())
         }
         (EffectReplayed { draft: Some(draft), .. }, _) => Answer::new(format!(
             "draft {draft} had already been confirmed. A draft completes at most once, so {object} \
@@ -68,7 +68,7 @@ fn check(history: History<'_>, index: usize) -> Option<Answer> {
             "{object} still remembered idempotency key `{id}`, so it only repeated its response. \
              It keeps a key for 24 hours."
         ))
-        .citing(original(id)),
+        .citing(original()),
         (RowRejected { filter: Some(filter), .. }, _) => Answer::new(format!(
             "{client}'s write was conditional on `{}`, which was false when {object} checked it.",
             literal(&filter.to_string())
@@ -142,13 +142,4 @@ fn fenced(history: History<'_>, index: usize) -> Option<Answer> {
             capitalize(&object)
         ),
     }))
-}
-
-fn idempotency_key(event: &TraceKind) -> Option<&Label> {
-    match event {
-        WriteApplied { write_id: id, .. }
-        | OperationApplied { op_id: id, .. }
-        | EffectPerformed { idempotency_key: id, .. } => id.as_ref(),
-        _ => None,
-    }
 }

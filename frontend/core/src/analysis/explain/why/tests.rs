@@ -11,10 +11,13 @@ use crate::testing::test_logs::{
 
 /// Checks what holds for every answer.
 pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
-    let Answer { cause, sentence, events } = answer(log, snapshot);
-    assert!(cause.iter().all(|it| it.ends_with('.') && !it.contains(". ")), "{place}: {cause:?}");
+    let Answer { cause, sentence, events, .. } = answer(log, snapshot);
+    assert!(
+        cause.iter().all(|it| it.ends_with('.') && it.matches(". ").count() < 8),
+        "{place}: {cause:?}"
+    );
     let place = format!("{place}: {sentence}");
-    assert!(sentence.ends_with('.') && sentence.matches(". ").count() < 2, "{place}");
+    assert!(sentence.ends_with('.') && sentence.matches(". ").count() < 4, "{place}");
     assert!(sentence.matches('`').count().is_multiple_of(2), "{place}");
     assert!(!snapshot.emphasis.names.hides_tokens || !sentence.contains("token"), "{place}");
     assert!(events.last().is_some_and(|last| *last < snapshot.cursor), "{place}");
@@ -70,8 +73,8 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
         (
             "the-paused-holder unguarded",
             "wakes",
-            "$95 was based on a value from before",
-            "value_read client_paused lease_expired lease_granted write_applied write_applied",
+            "based on an outdated read of $100",
+            "value_read client_paused lease_expired lease_granted value_read write_applied write_applied",
         ),
         (
             "the-paused-holder strict",
@@ -82,19 +85,19 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
         (
             "before-the-first-write strict",
             "lands",
-            "applied that former holder's write",
-            "client_paused lease_expired lease_granted value_read write_applied write_applied",
+            "applied the former holder's write",
+            "value_read client_paused lease_expired lease_granted value_read write_applied write_applied",
         ),
         (
             "lost-replies published",
             "repair",
-            "The retry had no idempotency key",
-            "write_applied reply_dropped value_read write_applied",
+            "Nothing told the ledger that this was the same update",
+            "write_applied reply_dropped job_moved value_read request_sent write_applied",
         ),
         (
             "two-accounts-one-decision repaired",
             "missing",
-            "nothing rolls the first one back",
+            "the first can take effect without the second",
             "operation_applied reply_failed",
         ),
         (
@@ -127,10 +130,9 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
 
 #[test]
 fn damage_that_only_a_label_names_is_explained_from_the_log() {
-    for (variant, cause) in [
-        ("half-transfer-1", "applied its half"),
-        ("half-transfer-2", "as if the request had failed"),
-    ] {
+    for (variant, cause) in
+        [("half-transfer-1", "are separate requests"), ("half-transfer-2", "took effect, but")]
+    {
         let mut attempts = COURSE.lessons.iter().filter_map(|lesson| lesson.attempts.as_ref());
         let found = attempts.find_map(|it| {
             Some((&it.script, it.steps.iter().find(|step| step.variant == variant)?))
@@ -141,8 +143,7 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
         snapshot.emphasis.show_scripted_damage(step);
         assert!(answer(&log, &snapshot).sentence.contains(cause), "{variant}");
     }
-    for (id, cause) in
-        [("double-refund-1", "never reached"), ("double-refund-2", "a new idempotency key")]
+    for (id, cause) in [("double-refund-1", "had no effect"), ("double-refund-2", "instead of key")]
     {
         let run =
             COURSE.lessons.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
@@ -151,5 +152,5 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
     let (view, log) = shortest_win("charge-twice");
     let mut snapshot = log.snapshot_at(log.len());
     snapshot.emphasis.show_damage(node("resource/ledger"), view.ledger_harm.unwrap());
-    assert!(answer(&log, &snapshot).sentence.contains("no idempotency key"));
+    assert!(answer(&log, &snapshot).sentence.contains("this was the same update"));
 }

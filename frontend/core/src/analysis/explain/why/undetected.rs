@@ -7,8 +7,10 @@ use protocol::shard::Op;
 use protocol::trace::TraceKind::{self, *};
 
 use super::Answer;
-use super::history::History;
 use crate::playback::Tone;
+use crate::playback::cause::{Cause, FlawKind};
+use crate::playback::explanation::diagnosis;
+use crate::playback::history::History;
 use crate::wording::capitalize;
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
@@ -16,8 +18,7 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     let node = &labels.find(|it| it.tone == Tone::Harm && it.since.is_none())?.node;
     let change = history.last(history.end(), |event| event.node == *node && event.kind.is_update());
     second_payment(history, node)
-        .or_else(|| retry(history, change?))
-        .or_else(|| failed_request(history, change))
+        .or_else(|| stop(history, node))
         .or_else(|| last_change(history, change?))
 }
 
@@ -31,57 +32,16 @@ fn second_payment(history: History<'_>, account: &NodeId) -> Option<Answer> {
     Some(answer.citing([payments.next()?, payments.next()?]))
 }
 
-fn retry(history: History<'_>, second: usize) -> Option<Answer> {
-    let first = history.own_change_before(second)?;
-    let lost = history.lost_response(first)?;
-    let key = match history.kind(second) {
-        WriteApplied { write_id: None, .. }
-        | OperationApplied { op_id: None, .. }
-        | RowModified { .. } => "no",
-        _ => "a new",
-    };
-    let answer = Answer::new(format!(
-        "{}'s first write was applied, but the response was lost, so it tried again. The \
-         retry had {key} idempotency key, so {} applied it as a new write.",
-        history.client(second),
-        history.node(second)
-    ));
-    Some(answer.citing([first, lost, second]).citing(history.read_before(second)))
-}
-
-/// A request in the latest step that failed, or seemed to. `change` is the damaged object's last.
-fn failed_request(history: History<'_>, change: Option<usize>) -> Option<Answer> {
-    let (failure, target) =
-        history.latest_step().rev().find_map(|index| match history.kind(index) {
-            ReplyFailed { from: node, .. }
-            | ReplyDropped { from: node }
-            | RequestDropped { to: node } => Some((index, node)),
-            _ => None,
-        })?;
-    let (client, object) = (history.node(failure), history.name(target));
-    let request = &history.log.at(failure).request;
-    let applied =
-        history.last(failure, |event| event.request == *request && event.kind.is_update());
-    let other = history.last(failure, |event| event.node != *target && event.kind.is_update());
-    let answer = match (applied, other) {
-        (Some(applied), _) => Answer::new(format!(
-            "{object} applied the request, but the response was lost. {} can't tell that from \
-             a failure, and continued as if the request had failed.",
-            capitalize(&client)
-        ))
-        .citing([applied])
-        .citing(change),
-        (None, Some(other)) => Answer::new(format!(
-            "{} applied its half, but the request to {object} failed. They are separate \
-             requests, so nothing rolls the first one back.",
-            history.node(other)
-        ))
-        .citing([other]),
-        (None, None) => {
-            Answer::new(format!("{client}'s request never reached {object}, and it did not retry."))
-        }
-    };
-    Some(answer.citing([failure]))
+/// A request that failed, or seemed to.
+fn stop(history: History<'_>, object: &NodeId) -> Option<Answer> {
+    let is_change =
+        |at: &usize| history.log.at(*at).node == *object && history.kind(*at).is_update();
+    let events = history.start..history.end();
+    let mut changes = Vec::from_iter(events.clone().rev().filter(is_change).take(2));
+    changes.reverse();
+    let cause = Cause::of_state(history.log, &changes, events);
+    let is_stop = matches!(cause.flaws.first()?.kind, FlawKind::Unanswered { .. });
+    Some(Answer::new(diagnosis(&cause, history).filter(|_| is_stop)?).after(&cause, history))
 }
 
 fn last_change(history: History<'_>, index: usize) -> Option<Answer> {

@@ -4,6 +4,7 @@ use strum::IntoEnumIterator as _;
 
 use super::{Deposits, Luck, Safeguard};
 use crate::engine::job::Operation;
+use crate::engine::running::model::Loss;
 use crate::engine::running::model::Model as _;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::Plan;
@@ -16,6 +17,7 @@ pub(in crate::engine::running) struct Story {
     pub cues: Vec<Cue>,
     /// What led to the latest line's damage or rejection.
     pub cause: Option<String>,
+    pub loss: Option<Loss>,
     /// Each client that resumed while it still held the lock, with the position of that cue.
     pub early_resumes: Vec<(usize, Actor)>,
     /// Each fault, with its gap if it is a pause.

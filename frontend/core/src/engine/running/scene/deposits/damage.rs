@@ -4,42 +4,21 @@ use strum::IntoEnumIterator as _;
 
 use crate::engine::running::deposits::Damage;
 use crate::engine::running::deposits::Deposits;
+use crate::engine::running::model::Loss;
 use crate::engine::running::moves::Cue;
 use crate::engine::running::plan::{Fix, Plan};
 use crate::engine::running::scene::{Need, Rating, Report};
-use crate::engine::running::{Actor, Design, Fault, Guard, Press};
+use crate::engine::running::{Design, Fault, Guard, Press};
 use crate::engine::stage::Control;
 use crate::playback::Tone;
-use crate::wording::dollars;
 
 type Offer = Control<Plan>;
 
 impl Deposits {
     pub(super) fn damage(&self, damage: Damage, opening_balance: i64) -> Report {
         let Damage { client, lost, is_repeat } = damage;
-        let amount = self.settings.amount(client);
-        let expected = self.balance + lost - if is_repeat { amount } else { 0 };
-        let (other, each) = (client.peer(), self.settings.amount(client.peer()));
-        let erased = match lost.checked_div(each).map(usize::try_from) {
-            Some(Ok(n @ 2..)) => {
-                format!("{} of {} are lost", self.updates_of(other, n), dollars(each.abs()))
-            }
-            _ => format!("{} is lost", money(other, lost)),
-        };
-        let repeated = format!("{} landed twice", money(client, amount));
-        let (what, causes) = match (lost, is_repeat) {
-            (0, _) => {
-                let noun = self.settings.noun(client);
-                let unknown = format!("Nothing told the ledger that this was the same {noun}.");
-                (repeated, vec![unknown])
-            }
-            (_, false) => (erased, self.why_unprevented(client)),
-            (_, true) => (format!("{erased}, and {repeated}"), self.why_unprevented(client)),
-        };
-        let headline = match expected == self.balance {
-            true => format!("{what}."),
-            false => format!("{what}: {} instead of {}.", dollars(self.balance), dollars(expected)),
-        };
+        let Loss { headline, flaw } = self.story.loss.clone().unwrap_or_default();
+        let causes = if lost == 0 { Vec::from_iter(flaw) } else { self.why_unprevented(flaw) };
         let mut n_updates = self.n_landed;
         n_updates[client.index()] -= usize::from(is_repeat);
         // Any damage takes two writes, and the headline explains only those.
@@ -120,7 +99,7 @@ impl Deposits {
     }
 
     /// Why the design let the write erase an update.
-    fn why_unprevented(&self, writer: Actor) -> Vec<String> {
+    fn why_unprevented(&self, read: Option<String>) -> Vec<String> {
         let flaw = match self.guard {
             // The remedy for a repeated token follows the cause at once.
             Guard::Fencing => return Vec::new(),
@@ -131,14 +110,7 @@ impl Deposits {
             Guard::Check => Some("The check had passed before that, so it didn't stop the write."),
             _ => None,
         };
-        let read = dollars(self.balance - self.settings.amount(writer));
-        let write = format!("{writer}'s write was based on an outdated read of {read}.");
         let aside = self.is_storage_loss_idle().then_some("The storage loss didn't cause this.");
-        flaw.into_iter().chain([write.as_str()]).chain(aside).map(str::to_owned).collect()
+        flaw.into_iter().chain(read.as_deref()).chain(aside).map(str::to_owned).collect()
     }
-}
-
-/// `B's $20` or `A's $5 debit`, as the diagram names them.
-fn money(client: Actor, amount: i64) -> String {
-    format!("{client}'s {}{}", dollars(amount.abs()), if amount < 0 { " debit" } else { "" })
 }

@@ -4,13 +4,18 @@ use protocol::invariant::{Invariant, is_unkeyed, token};
 use protocol::trace::TraceKind;
 
 use crate::playback::verdict::{Damage, Finding};
-use crate::playback::{Playback, is_storage_loss};
+use crate::playback::{Names, Playback, is_storage_loss};
+use crate::wording::capitalize;
 
 const IGNORES_KEYS: &str = "ignores idempotency keys";
 const CHECKS_NO_TOKENS: &str = "checks no fencing tokens";
 
-/// A predicate about the damaged object. `None` if the log does not single out a cause.
-pub(super) fn of(log: &Playback, finding: &Finding) -> Option<&'static str> {
+/// What the damaged object lacks, as the start of a sentence. `None` if the log does not single that out.
+pub(super) fn clause(log: &Playback, names: &Names, finding: &Finding) -> Option<String> {
+    Some(format!("{} {}", capitalize(&names.phrase(&finding.node)), predicate(log, finding)?))
+}
+
+fn predicate(log: &Playback, finding: &Finding) -> Option<&'static str> {
     let snapshot = log.snapshot_at(finding.violated_at);
     let object = snapshot.object(&finding.node)?;
     let has_lost_storage = || log.previous(finding.violated_at, is_storage_loss).is_some();
@@ -82,7 +87,7 @@ pub(super) fn gap_in_fence(log: &Playback, index: usize) -> Option<(&'static str
 
 /// The last request before `index` that brought a higher token to the same object. A read counts
 /// only if there is no other, because it may not raise the fence.
-pub(super) fn newer_access(log: &Playback, index: usize) -> Option<usize> {
+pub(crate) fn newer_access(log: &Playback, index: usize) -> Option<usize> {
     let is_newer = |kind: &TraceKind| {
         token(kind) > token(&log.at(index).kind) && !matches!(kind, TraceKind::WriteRefused { .. })
     };

@@ -1,56 +1,61 @@
-//! Explains the damage of an invariant violation.
+//! Words the violation of a protocol's invariant: what it did, and how an object let it happen.
 
-use protocol::invariant::is_unkeyed;
 use protocol::trace::TraceKind::*;
 use protocol::trace::Verb;
 use protocol::transaction::Decision;
 
-use super::history::{History, is_decision, is_yes_vote};
+use super::safeguard::{self, lost_recovery, newer_access};
 use super::{Answer, write};
-use crate::analysis::explain::caption;
-use crate::analysis::explain::missing_safeguard::{lost_recovery, newer_access};
-use crate::playback::cause::Cause;
-use crate::playback::transfer::coordinator;
+use crate::playback::cause::rival;
+use crate::playback::history::{History, is_decision, is_yes_vote};
+use crate::playback::transfer::{Progress, coordinator};
 use crate::playback::verdict::{Damage, Finding, transaction_of};
-use crate::playback::{Status, is_storage_loss};
-use crate::wording::{decision_name, dollars};
+use crate::playback::{Names, Playback, is_storage_loss};
+use crate::wording::{capitalize, decision_name, dollars};
 
-/// The damage of the user's latest action, or of the scenario if the user has not acted.
-pub(super) fn current(history: History<'_>) -> Option<Answer> {
-    worst_since(history, history.snapshot.emphasis.verdict_start)
+/// The caption's last sentences.
+pub(super) fn result(log: &Playback, names: &Names, finding: &Finding) -> String {
+    let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
+    let twice = |delta: i64| if delta > 0 { "paid twice" } else { "charged twice" };
+    match (&finding.damage, safeguard::clause(log, names, finding)) {
+        (Damage::RepeatedOperation, Some(cause)) => {
+            format!("{cause}, so it applies the operation twice.")
+        }
+        (Damage::StaleTransfer, Some(cause)) => {
+            format!("{cause}, and so accepts a stale transfer.")
+        }
+        (Damage::RepeatedLeg(delta), Some(cause)) => {
+            format!("{cause}, and so accepts a stale transfer, and is {}.", twice(*delta))
+        }
+        (Damage::RepeatedLeg(delta), None) => format!("{violation} {name} is {}.", twice(*delta)),
+        (Damage::NoRecovery, _) if let Some(sentence) = no_recovery(log, names, finding) => {
+            sentence
+        }
+        (Damage::OverdrawnBy(amount), Some(cause)) => {
+            format!("{name} is overdrawn by {}. {cause}.", dollars(*amount))
+        }
+        (Damage::TwoLeaders, _) => format!("{violation} There are now two leaders."),
+        (_, Some(cause)) => format!("{violation} {cause}."),
+        (_, None) => violation.clone(),
+    }
 }
 
-/// The damage from before the user's latest action.
-pub(super) fn earlier(history: History<'_>) -> Option<Answer> {
-    let mut answer = worst_since(history, history.start)?;
-    answer.cause.as_mut().unwrap_or(&mut answer.sentence).insert_str(0, "Earlier damage: ");
-    Some(answer)
-}
-
-/// Explains the worst finding of the last step that has one.
-fn worst_since(history: History<'_>, start: usize) -> Option<Answer> {
-    let (log, end) = (history.log, history.end());
-    let verdict = log.verdict_on(start..end);
-    let standing = verdict
-        .findings()
-        .filter(|it| !verdict.overrules(it) && log.status(it.invariant, end) == Status::Violated);
-    let finding = standing.max_by_key(|it| (log.step_position(it.index), it.severity()))?;
-    let answer =
-        mechanism(history, finding).unwrap_or_else(|| Answer::new(finding.sentence.clone()));
-    let cause = Cause::of_finding(log, finding, history.start);
-    Some(answer.citing(log.evidence_of(finding, history.start)).after(&cause, history))
+fn no_recovery(log: &Playback, names: &Names, finding: &Finding) -> Option<String> {
+    let event = log.at(finding.index);
+    let progress = Progress::of(&log.snapshot_at(finding.index), transaction_of(event)?.clone());
+    let stuck = progress.in_doubt.iter().map(|account| names.phrase(account));
+    Some(format!(
+        "{} {}, leaving {} in doubt with no automatic recovery.",
+        capitalize(&names.phrase(&event.node)),
+        lost_recovery(&event.kind),
+        stuck.reduce(|list, name| format!("{list} and {name}"))?
+    ))
 }
 
 /// How the object let it happen. `None` if the log shows no more than the checker has said.
-fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
+pub(super) fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
     let (index, object) = (finding.violated_at, history.name(&finding.node));
     Some(match &finding.damage {
-        Damage::BrokenRule(_) => Answer::new(caption::damage::sentences(
-            history.log,
-            &history.snapshot.emphasis.names,
-            finding,
-        )),
-        Damage::Write(effect) => write::explain(history, effect),
         Damage::TokenReused(token) => {
             let first = history.previous(
                 index,
@@ -75,19 +80,9 @@ fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
              start it."
         ))
         .citing(newer_access(history.log, index)),
-        Damage::RepeatedOperation if is_unkeyed(history.kind(index)) => {
-            write::unrecognized_retry(history, history.own_change_before(index)?, index)
-        }
         Damage::RepeatedOperation => {
-            let OperationApplied { op_id, .. } = history.kind(index) else { return None };
-            Answer::new(format!(
-                "{object} got the same operation twice. It had no record of the operation's \
-                 ID, so it applied the duplicate too."
-            ))
-            .citing(history.previous(
-                index,
-                |it| matches!(it, OperationApplied { op_id: own, .. } if own == op_id),
-            ))
+            let updates = (rival(history.log, index)?, index);
+            Answer::new(write::repeat(history.log, &history.snapshot.emphasis.names, updates))
         }
         Damage::TwoWriters => {
             let OperationApplied { key, .. } = history.kind(index) else { return None };
@@ -137,7 +132,9 @@ fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
         | Damage::UnmatchedLeg(_)
         | Damage::TotalChanged
         | Damage::TwoOutcomes => split_decision(history, index)?,
-        Damage::OutOfOrder
+        Damage::BrokenRule(_)
+        | Damage::Write(_)
+        | Damage::OutOfOrder
         | Damage::Reordered
         | Damage::InvalidCommit
         | Damage::StuckLeg(_)

@@ -10,39 +10,39 @@ use crate::playback::verdict::transaction_of;
 use crate::playback::{Playback, Snapshot};
 
 #[derive(Clone, Copy)]
-pub(super) struct History<'a> {
-    pub(super) log: &'a Playback,
-    pub(super) snapshot: &'a Snapshot,
+pub(crate) struct History<'a> {
+    pub(crate) log: &'a Playback,
+    pub(crate) snapshot: &'a Snapshot,
     /// No search goes back further than this event.
-    pub(super) start: usize,
+    pub(crate) start: usize,
 }
 
 impl<'a> History<'a> {
-    pub(super) fn of_scenario(log: &'a Playback, snapshot: &'a Snapshot) -> Self {
+    pub(crate) fn of_scenario(log: &'a Playback, snapshot: &'a Snapshot) -> Self {
         Self { log, snapshot, start: snapshot.emphasis.scenario_start.min(snapshot.cursor) }
     }
 
-    pub(super) fn end(self) -> usize {
+    pub(crate) fn end(self) -> usize {
         self.snapshot.cursor
     }
 
     /// The latest step in which something happened, without an experiment's setup.
-    pub(super) fn latest_step(self) -> Range<usize> {
+    pub(crate) fn latest_step(self) -> Range<usize> {
         let last = self.last(self.end(), |event| event.node != NodeId::Lab);
         let start = last.map_or(self.end(), |last| self.log.latest_step_start(last + 1));
         start.max(self.snapshot.emphasis.verdict_start)..self.end()
     }
 
-    pub(super) fn kind(self, index: usize) -> &'a TraceKind {
+    pub(crate) fn kind(self, index: usize) -> &'a TraceKind {
         &self.log.at(index).kind
     }
 
-    pub(super) fn last(self, end: usize, matches: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
+    pub(crate) fn last(self, end: usize, matches: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
         (self.start..end).rfind(|index| matches(self.log.at(*index)))
     }
 
     /// The last match before `index` at the same node.
-    pub(super) fn previous(
+    pub(crate) fn previous(
         self,
         index: usize,
         matches: impl Fn(&TraceKind) -> bool,
@@ -51,7 +51,7 @@ impl<'a> History<'a> {
     }
 
     /// The matches in the same transaction as `index`, up to and including it.
-    pub(super) fn in_transaction(
+    pub(crate) fn in_transaction(
         self,
         index: usize,
         matches: impl Fn(&TraceKind) -> bool,
@@ -61,39 +61,31 @@ impl<'a> History<'a> {
         (self.start..=index).filter(|at| is_match(self.log.at(*at))).collect()
     }
 
-    pub(super) fn name(self, node: &NodeId) -> String {
+    pub(crate) fn name(self, node: &NodeId) -> String {
         self.snapshot.emphasis.names.phrase(node)
     }
 
     /// The lease of an event, for a sentence.
-    pub(super) fn lease(self, index: usize) -> String {
+    pub(crate) fn lease(self, index: usize) -> String {
         self.snapshot.emphasis.names.lease(&self.log.at(index).node)
     }
 
     /// The node of an event, for a sentence.
-    pub(super) fn node(self, index: usize) -> String {
+    pub(crate) fn node(self, index: usize) -> String {
         self.name(&self.log.at(index).node)
     }
 
     /// The client that caused an event, for a sentence.
-    pub(super) fn client(self, index: usize) -> String {
+    pub(crate) fn client(self, index: usize) -> String {
         sender(self.log.at(index)).map_or("a client".to_owned(), |client| self.name(&client))
     }
 
-    pub(super) fn has_same_client(self, one: usize, other: usize) -> bool {
+    pub(crate) fn has_same_client(self, one: usize, other: usize) -> bool {
         sender(self.log.at(one)) == sender(self.log.at(other))
     }
 
-    /// The previous change that the same client made at the same object.
-    pub(super) fn own_change_before(self, change: usize) -> Option<usize> {
-        let own = self.log.at(change);
-        self.last(change, |event| {
-            event.node == own.node && event.kind.is_update() && sender(event) == sender(own)
-        })
-    }
-
     /// The last read of the same key that the client made before it sent this write.
-    pub(super) fn read_before(self, write: usize) -> Option<usize> {
+    pub(crate) fn read_before(self, write: usize) -> Option<usize> {
         let own = self.log.at(write);
         let (TraceKind::WriteApplied { key, .. } | TraceKind::WriteRefused { key, .. }) = &own.kind
         else {
@@ -106,16 +98,8 @@ impl<'a> History<'a> {
         })
     }
 
-    /// The event that lost the response to the request behind `index`.
-    pub(super) fn lost_response(self, index: usize) -> Option<usize> {
-        self.last(self.end(), |event| {
-            matches!(event.kind, TraceKind::ReplyDropped { .. } | TraceKind::ReplyFailed { .. })
-                && event.request == self.log.at(index).request
-        })
-    }
-
     /// The latest lock of the client that caused an event.
-    pub(super) fn lock_of(self, index: usize) -> Option<&'a Interval> {
+    pub(crate) fn lock_of(self, index: usize) -> Option<&'a Interval> {
         let client = sender(self.log.at(index))?;
         let mut intervals = self.log.intervals().before(index).iter();
         let lock = intervals.rfind(|it| it.tenure().is_some_and(|it| it.holder == client.name()));
@@ -127,10 +111,10 @@ fn sender(event: &TraceEvent) -> Option<NodeId> {
     event.request.as_ref().and_then(sender_of).map(NodeId::Client)
 }
 
-pub(super) fn is_yes_vote(event: &TraceKind) -> bool {
+pub(crate) fn is_yes_vote(event: &TraceKind) -> bool {
     matches!(event, TraceKind::Prepared { .. })
 }
 
-pub(super) fn is_decision(event: &TraceKind) -> bool {
+pub(crate) fn is_decision(event: &TraceKind) -> bool {
     matches!(event, TraceKind::DecisionRecorded { .. })
 }
