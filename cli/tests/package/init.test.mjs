@@ -64,8 +64,8 @@ test("init removes what it wrote if a later write fails", LIMIT, async (t) => {
 test("init rejects invalid arguments", LIMIT, async (t) => {
   const computer = new Computer(t);
   for (const args of ["init", "init rust", "init rust a b"])
-    await computer.failsInOneLine(args, /needs a language and a folder/);
-  await computer.failsInOneLine("init go app", /Unknown language "go"/);
+    await computer.failsInOneLine(args, /needs a template and a folder/);
+  await computer.failsInOneLine("init go app", /Unknown template "go"/);
   await computer.failsInOneLine(["init", "rust", ""], /folder name is empty/);
   assert.deepEqual(readdirSync(computer.home), []);
 });
