@@ -93,6 +93,7 @@ test("a race is explained with its lines, and the diagram links its stale read",
       .waitFor();
     assert.equal(await page.locator(".links .stale").count(), 2);
     await button(page, "Why?").click();
+    await page.locator(".why-answer").first().waitFor();
     const [lesson, story] = await page.locator(".why-answer").allInnerTexts();
     assert.match(lesson, /^A's write on line 10 relied on the check on line 9, but B changed item.stock/);
     assert.match(story, /B read item.stock = 1 on line 8.*item.stock is -1\.$/);

@@ -41,10 +41,7 @@ test("the wheel and the keyboard bring back older rows, and a summary opens", ()
   browser.visit(LAPTOP, async (page) => {
     const diagram = await run(page, lostUpdate(20));
     // The advice arrives after the last row, and takes some of the diagram's height.
-    await page
-      .getByRole("button", { name: /^Replay with/ })
-      .first()
-      .waitFor();
+    await page.getByText("Replay this run with a fix:").waitFor();
     const [all, latest] = [await rowsIn(diagram), await visibleRows(diagram)];
     assert.deepEqual(latest, all.slice(-latest.length));
 
@@ -122,7 +119,7 @@ test("Why? answers first, and marks the evidence however far back it is", () =>
     await diagram.locator(".marked").getByText("read: $100").waitFor();
     assert.match(
       await why.innerText(),
-      /^Why\?\s+Client A.*\$95[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/,
+      /^Why\?\s+A read \$100.*\$95[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/,
     );
     const [answer, drawing] = [await why.boundingBox(), await diagram.boundingBox()];
     assert.ok(answer.x + answer.width <= drawing.x);
