@@ -114,7 +114,7 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
     await dialog.getByRole("button", { name: "Show more" }).tap();
     await dialog.locator("li:nth-child(9) :focus").waitFor();
     for (const query of ["redis", "SETNX"]) {
-      await input.fill("zebra");
+      await input.fill("jaguar");
       await dialog.getByText(/No results/).waitFor();
       await input.fill(query);
       await dialog.locator("li:first-child a[href='/in-our-system/redis-lock']").waitFor();
