@@ -97,7 +97,7 @@ test("a script without a purpose offers a rule, which then judges its live run",
     await runAll(page);
     await outcome(page, "Rule broken: One charge");
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
-    await caption(page, /^The response to App's update .* was lost.* is \$98/);
+    await caption(page, /^App added \$49 to stripe.charged, got no response and added \$49 .* is \$98/);
     await page.locator("#stage svg").getByText("rule broken: One charge").waitFor();
     await assertAccessible(page, "a broken rule");
 

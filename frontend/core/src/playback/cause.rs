@@ -1,6 +1,6 @@
 //! Finds what led to a violation, a rejection or an endless wait.
 //!
-//! One [walk](walk) goes back from the result, through the requests that wrote its values and the
+//! One [walk] goes back from the result, through the requests that wrote its values and the
 //! responses that those depended on. It finds each [`Flaw`], where a client's knowledge went wrong, and
 //! the faults and the events at a lock service around it.
 //!

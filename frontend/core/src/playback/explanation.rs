@@ -2,7 +2,7 @@
 //! export and the command line render these.
 //!
 //! [`Cause`] has what led to the damage. The modules here say what the damage is, and which safeguard
-//! was missing: one each for a [write], a stated [rule], and the other [invariants](invariant).
+//! was missing: one each for a [write](mod@write), a stated [rule], and the other [invariants](invariant).
 
 use super::cause::{Cause, Length};
 use super::history::History;

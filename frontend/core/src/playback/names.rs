@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use protocol::ids::{FencingToken, NodeId, ObjectKind};
+use protocol::invariant::Field;
 use protocol::trace::ValueNames;
 
 use crate::wording::capitalize;
@@ -49,6 +50,8 @@ pub struct Names {
     story: Vec<(NodeId, String)>,
     badges: Arc<Vec<(NodeId, Badge)>>,
     values: Arc<ValueNames>,
+    /// The values that a stated rule compares with dollars.
+    amounts: Arc<Vec<Field>>,
     /// Empty unless the reader has the model's file in view.
     model: Arc<model::ModelNames>,
 }

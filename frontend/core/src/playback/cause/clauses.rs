@@ -80,7 +80,6 @@ fn clauses(links: &[&Link], voice: Voice<'_>) -> Vec<Clause> {
     };
     for link in links {
         let (mut subject, mut predicate) = link.words(voice);
-
         let previous = said.last().filter(|it| is_same_trip(it.0, link)).map(|it| &it.0.kind);
         match (&link.kind, previous) {
             (LinkKind::GiveUp, _)

@@ -49,7 +49,7 @@ pub(super) fn result(
 fn value(
     names: &Names,
     rule: &StatedRule,
-    field @ (object, key): &Field,
+    (object, key): &Field,
     value: &Option<Column>,
 ) -> String {
     let (name, kind) = (names.field(object, key), object.object_kind());
@@ -64,9 +64,7 @@ fn value(
         (Some(Column::Number(amount)), Some(role)) if is_charged => {
             format!("{role} has charged {}", dollars(amount))
         }
-        (Some(Column::Number(amount)), _)
-            if is_charged || rule.is_amount(field) && !names.is_state(key.as_str()) =>
-        {
+        (Some(Column::Number(amount)), _) if is_charged => {
             format!("`{name}` is {}", dollars(amount))
         }
         (Some(value), _) => format!("`{name}` is {}", names.column(object, key, &value)),

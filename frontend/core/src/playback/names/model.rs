@@ -8,7 +8,7 @@ use protocol::ids::{Label, NodeId};
 use script::Script;
 
 use super::Names;
-use crate::wording::{literal, named, with_times};
+use crate::wording::{dollars, literal, named, with_times};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ModelNames {
@@ -47,7 +47,9 @@ impl Names {
 
     /// A stored value, for a sentence. A model's row or counter has no unit, so it gets no dollar sign.
     pub(crate) fn column(&self, object: &NodeId, key: &Label, value: &Column) -> String {
+        let is_amount = self.amounts.iter().any(|it| (&it.0, &it.1) == (object, key));
         match *value {
+            Column::Number(number) if is_amount && !self.is_state(key.as_str()) => dollars(number),
             Column::Number(number)
                 if self.object(object).is_none_or(|it| it.1 == Kind::Resource) =>
             {

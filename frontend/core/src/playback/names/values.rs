@@ -9,8 +9,13 @@ use crate::wording::dollars;
 
 impl Names {
     pub(in crate::playback) fn observe_values(&mut self, kind: &TraceKind) {
-        if matches!(kind, TraceKind::ValuesNamed { .. }) {
-            Arc::make_mut(&mut self.values).observe(kind);
+        match kind {
+            TraceKind::ValuesNamed { .. } => Arc::make_mut(&mut self.values).observe(kind),
+            TraceKind::RuleStated { rule } => {
+                let amounts = rule.fields().into_iter().filter(|field| rule.is_amount(field));
+                Arc::make_mut(&mut self.amounts).extend(amounts.cloned());
+            }
+            _ => {}
         }
     }
 
