@@ -35,13 +35,15 @@ async function run(page, script, last = "is lost") {
   return diagram;
 }
 
+/** The advice arrives after the last row, and moves the diagram. */
+const advised = (page) => page.getByText("Replay this run with a fix:").waitFor();
+
 const drawn = (diagram, text) => diagram.locator(".event").getByText(text).first().waitFor();
 
 test("the wheel and the keyboard bring back older rows, and a summary opens", () =>
   browser.visit(LAPTOP, async (page) => {
     const diagram = await run(page, lostUpdate(20));
-    // The advice arrives after the last row, and takes some of the diagram's height.
-    await page.getByText("Replay this run with a fix:").waitFor();
+    await advised(page);
     const [all, latest] = [await rowsIn(diagram), await visibleRows(diagram)];
     assert.deepEqual(latest, all.slice(-latest.length));
 
@@ -72,6 +74,7 @@ test("a swipe brings back older rows", () =>
   browser.visit(PHONE, async (page, context) => {
     // More rows than a phone's diagram grows to.
     const diagram = await run(page, lostUpdate(24));
+    await advised(page);
     const history = diagram.getByRole("group", { name: "History" });
     await history.evaluate((list) => list.scrollIntoView());
     const { y } = await history.boundingBox();
