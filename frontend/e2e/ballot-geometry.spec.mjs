@@ -177,6 +177,21 @@ test("a review shows its code beside the ballot, and keeps it beside the answer 
     });
   }));
 
+test("a challenge's code fits a projector, beside the scoreboard and through its solution", async () => {
+  const slugs = (await json("/challenges/index.json")).map((challenge) => challenge.slug);
+  // The sample has three clients, and so the most code.
+  for (const slug of sweep(slugs, (one) => one === "reuse-a-token"))
+    await browser.visit(PROJECTOR, async (page) => {
+      await present(page, `challenge: ${slug}`);
+      await page.getByRole("region", { name: "Scoreboard" }).waitFor();
+      assert.equal(await page.locator(".code-card.optional:not(:visible)").count(), 0);
+      for await (const cue of followCues(page, await openRemote(page))) {
+        await assertReadable(page);
+        if (cue.includes("closes voting")) break;
+      }
+    });
+});
+
 // talk.spec.mjs and hour.spec.mjs check the screens of the demo and the hour.
 test("every screen of the other built-in plans fits a projector, with a vote for each answer", WEEKLY, (t) =>
   browser.visit(PROJECTOR, async (page) => {

@@ -57,10 +57,10 @@ pub(crate) fn all(listings: impl IntoIterator<Item = Listing>) -> AnyView {
     listings.into_iter().map(still).collect_view().into_any()
 }
 
-pub(crate) fn still(Listing { title, lines, has_failed, .. }: Listing) -> AnyView {
+pub(crate) fn still(Listing { title, lines, is_optional, has_failed, .. }: Listing) -> AnyView {
     let lines = lines.into_iter().map(|own| view! { <li>{line(own)}</li> });
     view! {
-        <div class="code-card" class:failed=has_failed role="group" aria-label=title.clone()>
+        <div class="code-card" class:optional=is_optional class:failed=has_failed role="group" aria-label=title.clone()>
             <div class="code-card-head"><b>{title.clone()}</b>{has_failed.then(failure)}</div>
             <ol class="code-card-lines mono">{lines.collect_view()}</ol>
         </div>

@@ -17,7 +17,11 @@ pub(super) fn stage(game: Game, is_projected: Signal<bool>) -> Stage {
     let scene = move || {
         let (view, log) = (game.view.read(), game.lab.view.playback.read());
         let mut listings = listings(&view, log.names());
-        listings.iter_mut().enumerate().for_each(|(index, it)| it.is_open = index == open.get());
+        for (index, listing) in listings.iter_mut().enumerate() {
+            listing.is_open = index == open.get();
+            listing.is_optional =
+                !listing.is_open && view.actors.get(index).is_some_and(|it| it.is_typescript);
+        }
         let is_playable = game.screen.read().is_playable() && !view.is_won && !is_projected.get();
         let mut controls = if is_playable { moves(&view, &log) } else { Vec::new() };
         let hinted = game.hinted_move().map(Press::Move);

@@ -11,6 +11,8 @@ pub struct Listing {
     pub footnote: String,
     /// Whether the scene is about this listing. The others are one click away.
     pub is_open: bool,
+    /// Whether a projector omits it when a diagram leaves no room for every listing.
+    pub is_optional: bool,
     /// Whether the run on screen has shown that its changes don't work.
     pub has_failed: bool,
 }
@@ -66,6 +68,7 @@ impl Listing {
             lines,
             footnote: String::new(),
             is_open: true,
+            is_optional: false,
             has_failed: false,
         }
     }
