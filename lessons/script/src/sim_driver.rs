@@ -125,7 +125,8 @@ impl Driver for SimDriver {
 
     async fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>, DriverError> {
         let world = self.world.borrow();
-        Ok(world.log().iter().filter(|event| event.seq > seq).cloned().collect())
+        let log = world.log();
+        Ok(log[log.partition_point(|event| event.seq <= seq)..].to_vec())
     }
 
     fn normal_rtt_ms(&self) -> u64 {

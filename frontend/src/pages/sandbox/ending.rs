@@ -11,6 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::SandboxState;
 use super::verdict::Press;
+use crate::session::LabError;
 
 const ONLY_SETUP: &str =
     "This script has no steps yet. Type some, or select a card in the diagram to record them.";
@@ -61,9 +62,10 @@ pub(super) fn scene(sandbox: SandboxState) -> Memo<Scene<Press>> {
 
 fn advice(sandbox: SandboxState, is_at_end: Memo<bool>) -> RwSignal<Option<Advice>> {
     let (session, found) = (sandbox.session, RwSignal::new(None));
-    // The replays would hold up the run itself, and its progress.
+    // The replays would hold up the run itself and its progress, or repeat a run that was canceled.
     let is_due = Memo::new(move |_| {
-        !session.is_busy() && is_at_end.get() && sandbox.subject.read().is_none()
+        let has_stopped = matches!(*session.lab_error.read(), Some(LabError::Failed(_)));
+        !session.is_busy() && !has_stopped && is_at_end.get() && sandbox.subject.read().is_none()
     });
     let script = Memo::new(move |_| sandbox.run.read().script.clone());
     Effect::new(move |search: Option<Option<AbortHandle>>| {
