@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { HomePage, LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, chunksLoaded, openTab } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { HOLDER, LEASE, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
+import { FENCING_FIX, HOLDER, LEASE, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
@@ -58,18 +58,13 @@ test("a lesson can be taken with the keyboard alone, and the focus is seen", () 
       await page.keyboard.press("ArrowRight");
       await lesson.shows(step);
     }
-    await lesson.prediction.waitFor();
-    // Next leads to the question; from there Tab reaches the options.
+    await lesson.asked();
+    // Next leads to the question; from there Tab reaches the suggested edits.
     await page.keyboard.press("ArrowRight");
-    await page.keyboard.press("Tab");
-    await page.keyboard.press("ArrowDown");
-    const outline = await page.evaluate(() => getComputedStyle(document.activeElement).outlineStyle);
-    assert.notEqual(outline, "none");
-    const right = lesson.prediction.getByRole("radio", { name: HOLDER.step("repair").question.right });
-    for (let presses = 0; presses < 4 && !(await right.isChecked()); presses += 1) await page.keyboard.press("ArrowDown");
+    const right = lesson.repair.getByRole("button", { name: FENCING_FIX }).and(page.locator(":focus"));
+    for (let presses = 0; presses < 4 && !(await right.isVisible()); presses += 1) await page.keyboard.press("Tab");
+    assert.notEqual(await right.evaluate((it) => getComputedStyle(it).outlineStyle), "none");
     await page.keyboard.press("Enter");
-    await lesson.goal.locator(":focus").getByText("Now attack it").waitFor();
-    await page.keyboard.press("ArrowRight");
     await lesson.repairHolds.waitFor();
     await page.keyboard.press("ArrowLeft");
     assert.equal(await lesson.step(), LOST_DEPOSIT.number);
@@ -158,7 +153,7 @@ test("on a phone the path shows an open question and its verdict above the diagr
     await lesson.ask();
     await inView(page.getByRole("slider", { name: "A's pause" }));
     await assertAccessible(page, "question");
-    await lesson.answer(repair.question.right);
+    await lesson.suggest(FENCING_FIX);
     await page.waitForFunction(isUncovered, await lesson.repairHolds.elementHandle());
     await assertAccessible(page, "verdict");
   }));

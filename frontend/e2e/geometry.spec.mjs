@@ -39,7 +39,8 @@ async function flawsByStep(chapters, { steps, textMin, check, captions }) {
     // A diagram is laid out again once its size is known. Wait until that second frame is rendered.
     await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
     // A finished choice of repair shows code instead of a diagram.
-    if (document.querySelector("#stage.repaired")) continue;
+    // repair.spec.mjs checks the run of an edited function, which comes from the search.
+    if (document.querySelector("#stage.repaired, .repair-place")) continue;
     const all = [...check.flaws("#stage .stage-drawing"), ...check.smallText(textMin)];
     // A derived caption means that the page took the run for one that left its script.
     const caption = document.querySelector("#stage .stage-caption").textContent;

@@ -88,42 +88,6 @@ test("Undo and a reload keep a goal's other moves, Back restarts it, and the foc
     assert.equal(await page.getByTestId(/^(trouble|off-script)$/).count(), 0);
   }));
 
-test("the learner attacks each fix that they choose, and reads its verdict only afterward", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    const repair = HOLDER.step("repair");
-    const [, leaseCheck] = repair.question.answers;
-    const run = page.getByRole("region", { name: "Simulated run of the fix" });
-    await lesson.open(HOLDER.slug);
-    await page.getByRole("link", { name: "Go straight to the fix" }).click();
-    await page.getByRole("slider", { name: "A's pause" }).press("End");
-    await page
-      .getByRole("region", { name: "Simulated pause" })
-      .getByLabel(/balance is 95/)
-      .waitFor();
-
-    await lesson.choose(leaseCheck);
-    await page.getByRole("region", { name: "Code" }).getByText("lock.renew").waitFor();
-    await play(lesson, ["Step A", "Step A", "Pause A", "Resume A"]);
-    await waitForFocus(button(page, "Try again"));
-    await button(page, "Undo").click();
-    await page.reload();
-    await button(page, "Resume A: check").waitFor();
-    assert.doesNotMatch(await page.getByRole("main").innerText(), /fails|two steps/);
-    assert.match(await lesson.badge.innerText(), /SIMULATED/);
-    await assertAccessible(page, "an attack");
-    await lesson.showMe();
-    await lesson.goal.getByText("two steps").waitFor();
-    assert.match((await rowsIn(run)).join("\n"), /B's \$20 is lost/);
-
-    await button(page, "Choose again").click();
-    await lesson.choose(repair.question.right);
-    await play(lesson, GOALS["beat-fence"].win);
-    await lesson.goal.getByText("you found its gap").waitFor();
-    await play(lesson, ["Attack it again", ...GOALS[LOST_DEPOSIT.id].win]);
-    await lesson.repairHolds.waitFor();
-  }));
-
 test("the object's code is in view while the first lesson's pause fails against it", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     const lesson = new LessonPage(page);
@@ -131,8 +95,7 @@ test("the object's code is in view while the first lesson's pause fails against 
     await lesson.openAt(step);
     await lesson.choose(step.question.right);
     await waitUntilReadable(page.getByRole("region", { name: "Code" }).getByText("kv.put"));
-    await play(lesson, ["Pause A", "Step B", "Resume A"]);
-    await lesson.repairHolds.waitFor();
+    await page.getByRole("region", { name: "Simulated run of the fix" }).getByLabel(/^Account: .*115/).waitFor();
     await lesson.goOn();
     await lesson.goOn();
     await lesson.diagram.getByLabel(/^Account: .*120/).waitFor();

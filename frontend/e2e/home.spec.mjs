@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { HomePage, LessonPage, browserForTests } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
+import { editorOf } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -20,6 +21,36 @@ test("the course leads to its lessons and keeps how far one got", () =>
     await page.getByRole("link", { name: "Fencepost" }).click();
     await page.locator("#course").getByText(`step 2 of ${HOLDER.first.total}`).waitFor();
     assert.equal(await page.locator("#course").getByRole("link", { name: "Challenge:" }).count(), 1);
+  }));
+
+test("Edit opens the function in the sandbox, where the search attacks it", () =>
+  browser.visit({}, async (page) => {
+    await new HomePage(page).open();
+    await page.getByRole("region", { name: "Code" }).getByRole("link", { name: "Edit" }).click();
+    await page.getByTestId("sandbox-verdict").getByText(/^A run with 1 fault breaks/).waitFor();
+    assert.match(await editorOf(page).inputValue(), /async function adjust/);
+  }));
+
+test("the first lesson starts at its fix for a visitor who has lost the deposit, but not for one who watched", () =>
+  browser.visit({}, async (page) => {
+    const [home, lesson] = [new HomePage(page), new LessonPage(page)];
+    const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
+    const loss = page.getByRole("region", { name: "Outcome" }).and(page.locator("[data-tone=harm]"));
+    await home.open();
+    await press("Show me");
+    await loss.waitFor();
+    await lesson.open(HOLDER.slug);
+    await page.getByRole("link", { name: "Go straight to the fix" }).waitFor();
+
+    await home.open();
+    await home.pauseA();
+    await page.getByRole("heading", { name: "B has finished a deposit" }).waitFor();
+    await press("Resume A");
+    await loss.waitFor();
+    await lesson.open(HOLDER.slug);
+    await page.getByText("Start goes straight to the fix").waitFor();
+    await lesson.next.click();
+    await lesson.shows(HOLDER.step("repair"));
   }));
 
 test("without a server the same machines run in the page, and the badge says so", () =>

@@ -178,7 +178,10 @@ export class LessonPage {
     this.back = page.getByTestId("back");
     this.prediction = page.getByTestId("prediction");
     this.goal = page.getByTestId("goal");
-    this.repairHolds = this.goal.getByText("This fix holds");
+    /** A repair's editor, with its suggested edits. */
+    this.repair = page.getByTestId("repair");
+    this.repairVerdict = page.getByTestId("repair-verdict");
+    this.repairHolds = this.repairVerdict.getByText(/fix holds/);
     this.diagram = page.getByRole("region", { name: "Diagram" });
     this.stake = this.diagram.getByTestId("stake");
     /** The stake, if it reports a violation. */
@@ -219,7 +222,7 @@ export class LessonPage {
       assert.notEqual(stop, "debrief", `the lesson ended before ${step.label}`);
       await this.advance();
     }
-    if (step.question) await this.page.locator("[data-testid=prediction][data-state=open]").waitFor();
+    if (step.question) await this.asked();
   }
 
   /** The lab is there and nothing runs. */
@@ -285,13 +288,13 @@ export class LessonPage {
     return (await this.offersScript()) ? this.showMe() : this.run();
   }
 
-  /** Plays the open goal's script. */
+  /** Plays the open goal's script, or applies the course's fix in a repair's editor. */
   async showMe() {
     await this.page.getByRole("button", { name: "Show me", exact: true }).click();
     await this.settled();
   }
 
-  /** Whether a goal is open, so that Next plays its script. */
+  /** Whether a goal or a repair's editor is open, so that Next says Show me. */
   async offersScript() {
     return (await this.next.getAttribute("data-goal")) !== null;
   }
@@ -304,7 +307,12 @@ export class LessonPage {
   /** Goes on to the next step, which begins with a question. */
   async ask() {
     await this.goOn();
-    await this.page.locator("[data-testid=prediction][data-state=open]").waitFor();
+    await this.asked();
+  }
+
+  /** Waits for an open question, or for a repair's editor. */
+  async asked() {
+    await this.page.locator("[data-testid=prediction][data-state=open]").or(this.repair.getByRole("textbox")).waitFor();
   }
 
   /** Goes on to the question, and answers it with the option that has this in its text. */
@@ -316,21 +324,18 @@ export class LessonPage {
   /** Answers the open question with the option that has this in its text; the step runs. Skips after a wrong repair. */
   async answer(text) {
     await this.choose(text);
-    await this.skipAttack();
     if (await this.next.getByText("Choose again").isVisible()) {
       await this.next.click();
       await this.prediction.getByRole("button", { name: "Skip and show me" }).click();
       await this.settled();
     }
-    await this.page.locator("[data-testid=prediction][data-state=answered]").or(this.repairHolds).waitFor();
+    await this.page.locator("[data-testid=prediction][data-state=answered]").waitFor();
   }
 
-  /** If an attack on a repair is open, starts its scripted moves and skips to their result. */
-  async skipAttack() {
-    if (!(await this.offersScript())) return;
-    // Both presses are in one task, because the second would leave the step once the moves have ended.
-    await this.next.evaluate((next) => [next.click(), next.click()]);
-    await this.settled();
+  /** Applies the suggested edit with this label, and waits for its verdict. */
+  async suggest(name) {
+    await this.repair.getByRole("group", { name: "Suggested edits" }).getByRole("button", { name }).click();
+    await this.repairVerdict.and(this.page.locator("[aria-busy=false]")).waitFor();
   }
 
   /** Submits the option that has this in its text. */

@@ -55,10 +55,9 @@ test("the main button names each action, and the code marks where each client is
     await press("Show me");
     await lesson.ask();
     assert.doesNotMatch(await page.getByRole("main").innerText(), /token|fence/i, "nothing gives the fix away");
-    await lesson.prediction.getByRole("radio", { name: HOLDER.step("repair").question.right }).check();
-    await press("Submit");
-    assert.match(await code.locator(".fix").first().innerText(), /const token/);
-    await lesson.skipAttack();
+    await press("Show me");
+    await code.getByText("const token").waitFor();
+    await lesson.repairHolds.waitFor();
     await assertAccessible(page, "the repaired code");
     await press("Back to the story");
   }));

@@ -137,3 +137,5 @@ export const PREDICTED_WRITE = FENCEPOST.step("gap");
 /** "The lease" starts with three steps that have neither a goal nor a question. */
 export const LEASE = await publishedLesson("the-lease");
 export const DOUBLE_REFUND = (await publishedLesson("lost-replies")).step("pay-twice");
+/** The suggested edit that repairs the first lesson's function. */
+export const FENCING_FIX = "Number each grant";

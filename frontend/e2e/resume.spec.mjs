@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { GONE } from "./errors.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { FENCEPOST, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
+import { FENCEPOST, FENCING_FIX, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -35,7 +35,7 @@ test("both parts' steps and answers outlive a reload and their labs, and looking
     assert.match(await lesson.badge.innerText(), /READY/);
     await lesson.openAt(REPAIR);
     assert.deepEqual(requests, []);
-    await lesson.answer(REPAIR.question.right);
+    await lesson.suggest(FENCING_FIX);
     await lesson.runTo(RETRIED_WRITE);
 
     requests.length = 0;
@@ -142,7 +142,7 @@ test("two tabs take turns in one lab", () =>
     await first.ready();
     assert.equal(await first.step(), 1, "a reload keeps this tab's own step");
     await first.runTo(REPAIR);
-    await first.answer(REPAIR.question.right);
+    await first.suggest(FENCING_FIX);
     await openStep(second.page, REPAIR);
     await assertAnswered(second, REPAIR, /SIMULATED/);
     assert.equal(new Set(labs.flat()).size, 1);

@@ -144,7 +144,7 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await sit(`${address}/lead#${key}`, async (leader) => {
       const next = leader.locator(".lead-buttons .primary", { hasNotText: /^Voting/ });
       const title = () => page.locator(".prose h1").innerText();
-      for (const wanted of ["Choose the fix", "B takes over", "The gap in the fence"]) {
+      for (const wanted of ["Fix the function", "B takes over", "The gap in the fence"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {
           await next.click();
           await lesson.settled();

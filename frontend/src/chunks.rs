@@ -8,6 +8,7 @@
 //! | `running` | the home page's running system |
 //! | `lesson` | the lesson page, as far as a first step needs it |
 //! | `panels` | a lesson's goals, questions and pictures; the dock's tabs, faults, dialogs and exports |
+//! | `repair` | the editor of a lesson's repair, and its verdict |
 //! | `simulator` | the simulator, the experiments in prose, and the running system's links and sliders |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |

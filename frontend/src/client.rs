@@ -12,6 +12,7 @@ pub(crate) mod polling;
 pub(crate) mod reconnect;
 pub(crate) mod retry;
 pub(crate) mod room_polling;
+pub(crate) mod search;
 pub(crate) mod searcher;
 pub(crate) mod simulated;
 pub(crate) mod socket;

@@ -7,7 +7,7 @@ use script::compiler::{install, is_installed};
 use script::{Script, ScriptError, needs_compiler};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::chunks::{Render, load, when_loaded};
+use crate::chunks::{LoadError, Render, load, when_loaded};
 
 thread_local! {
     static INSTALLED: ArcTrigger = ArcTrigger::new();
@@ -15,12 +15,15 @@ thread_local! {
 
 /// Loads the compiler. If that fails, the page still works, and a model's error says what to do.
 pub(crate) async fn load() {
-    if !is_installed()
-        && let Ok(install) = load!(compiler, install => fn()).await
-    {
-        install();
+    _ = try_load().await;
+}
+
+async fn try_load() -> Result<(), LoadError> {
+    if !is_installed() {
+        load!(compiler, install => fn()).await?();
         INSTALLED.with(ArcTrigger::notify);
     }
+    Ok(())
 }
 
 /// Loads the compiler, if a script needs it.
@@ -41,6 +44,14 @@ pub(crate) fn before(view: impl Fn() -> AnyView + Clone + 'static) -> AnyView {
             load().await;
             Ok(Box::new(view) as Render)
         })
+    }))
+}
+
+/// Like [`before`], for a view that is useless without the compiler. A failed download offers a retry.
+pub(crate) fn required(view: impl Fn() -> AnyView + Clone + 'static) -> AnyView {
+    when_loaded(Rc::new(move || {
+        let view = view.clone();
+        Box::pin(async move { try_load().await.map(|()| Box::new(view) as Render) })
     }))
 }
 

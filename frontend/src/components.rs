@@ -20,6 +20,7 @@ pub(crate) mod access;
 pub(crate) mod badge;
 pub(crate) mod blank_screen;
 pub(crate) mod case_link;
+pub(crate) mod code_mirror;
 pub(crate) mod stage;
 pub(crate) mod copy_button;
 pub(crate) mod create_button;

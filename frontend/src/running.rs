@@ -34,6 +34,7 @@ const URL_DELAY_MS: u32 = 150;
 
 pub(crate) fn home() -> AnyView {
     let running = Running::new();
+    result::remember_win(running);
     widget(running, None, |stage| home_column(running, stage))
 }
 
@@ -42,7 +43,7 @@ pub(crate) fn sandbox() -> AnyView {
     let tried = table::tried(running);
     widget(running, Some(tried), |stage| {
         view! {
-            <a class="running-edit" href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
+            <a class="running-edit" href=move || running.edit_url()>"Edit as script"</a>
             {table::table(running, tried)}
             {sliders::sliders(running)}
             {report(stage, countdown(running))}

@@ -3,6 +3,7 @@
 //! Prose is trusted HTML, rendered from Markdown at build time. The script is plain text, which
 //! the front end parses ([`Lesson::parse_script`]) and runs.
 
+mod editor;
 mod focus;
 mod goal;
 mod listing;
@@ -16,6 +17,7 @@ use crate::catalog::Entry;
 use crate::papers::case::Case;
 use script::{Script, ScriptError, parse};
 
+pub use editor::*;
 pub use focus::*;
 pub use goal::*;
 pub use listing::*;
@@ -79,6 +81,9 @@ pub struct Lesson {
     /// The steps that only a room watches.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub skipped: Vec<Skipped>,
+    /// The repairs that the learner writes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub editors: Vec<Editor>,
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
@@ -120,9 +125,9 @@ impl Lesson {
         self.focus.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
     }
 
-    /// The attack on the repair with this variant of the attempts.
-    pub fn attack(&self, variant: &str) -> Option<&Goal> {
-        self.attempts.as_ref()?.attacks.iter().find(|attack| attack.id == variant)
+    /// The editor of the question with this ID.
+    pub fn editor(&self, question: &str) -> Option<&Editor> {
+        self.editors.iter().find(|editor| editor.question == question)
     }
 
     /// The what-if that has this ID, or had it when a room stored it.
@@ -164,10 +169,6 @@ pub struct Attempts {
     pub script: String,
     /// Each variant's step.
     pub steps: Vec<StepFocus>,
-    /// The repairs that the learner attacks. Each has the ID of its variant, and of a step without
-    /// commands, in which the front end's game makes the moves.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub attacks: Vec<Goal>,
 }
 
 impl Attempts {

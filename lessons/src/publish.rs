@@ -5,7 +5,6 @@
 //! and nothing is published.
 
 mod articles;
-mod attacks;
 mod attempts;
 mod cases;
 mod challenges;
@@ -13,6 +12,7 @@ mod check;
 mod claims;
 mod copy_button;
 mod directive;
+mod editors;
 mod estimates;
 mod experiments;
 mod fix;
@@ -162,6 +162,7 @@ fn present(
     focus::add(full, page)?;
     full.attempts = attempts::read(full, page, source.attempts.as_deref())
         .map_err(|problem| format!("attempts: {problem}"))?;
+    full.editors = editors::read(page, full)?;
     full.what_ifs = talk::what_ifs(page, full)?;
     guide.closings.extend(talk::closing(page, full)?.map(|it| (full.entry.slug.clone(), it)));
     add_to_guide(guide, full, &page.notes)?;
@@ -258,9 +259,8 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let takeaways_html = Renderer::new(Vec::new()).html(&page.debrief);
     let goals = goals::read(&page, &script).map_err(|problem| vec![problem])?;
     let played = Lesson { goals, skipped: page.front_matter.skipped.clone(), ..lesson.clone() };
-    let has_attack = page.attempts.iter().any(|directive| directive.name == "attack");
     lesson.entry.minutes =
-        estimates::reader_minutes(played, script.clone(), has_attack, &takeaways_html);
+        estimates::reader_minutes(played, script.clone(), page.editors.len(), &takeaways_html);
     let mut problems = renderer.problems;
     let cases = cases().map_err(|problems| problems.0)?;
     lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);

@@ -6,8 +6,11 @@
 //! Invariant: a version disappears only when it is beyond [`VERSIONS_MAX`] or [`HISTORY_BYTES_MAX`],
 //! or when the user erases its document. Only a draft is overwritten, and only by the tab that is
 //! typing it.
+//!
+//! The code for a lesson's repair belongs to the learner's progress instead: see [`Drafts`].
 
 mod document;
+mod drafts;
 mod files;
 mod library;
 pub mod plan_sync;
@@ -18,6 +21,7 @@ mod tests;
 use serde::{Deserialize, Serialize};
 
 pub use document::{Document, Edit, Fork};
+pub use drafts::Drafts;
 pub use files::{Files, Part};
 pub use library::{Library, Listed};
 

@@ -1,4 +1,4 @@
-//! The logic of the sandbox's editor, and of `fencepost search`.
+//! The logic of the editors in the sandbox and in lessons, and of `fencepost search`.
 //!
 //! | Module | Job |
 //! |---|---|
@@ -8,12 +8,14 @@
 //! | [`edits`] | The changes that a checkbox or a completion makes to a file |
 //! | [`gutter`] | Ties a run to the lines of its file |
 //! | [`printout`] | A result for a terminal or a pull request |
+//! | [`repair`] | Judges the function that a learner has written for a lesson's question |
 
 pub mod completion;
 pub mod edits;
 pub mod findings;
 pub mod gutter;
 pub mod printout;
+pub mod repair;
 #[cfg(test)]
 mod tests;
 pub mod verdict;

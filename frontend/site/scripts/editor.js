@@ -1,4 +1,4 @@
-// The sandbox's editor, which is CodeMirror. The page decides what it shows: see pages/sandbox/editor.rs.
+// The editor, which is CodeMirror. The page decides what it shows: see components/code_mirror.rs.
 
 import { acceptCompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
@@ -23,6 +23,7 @@ export class Editor {
   #complete;
   #document = -1;
   #tab = "";
+  #firstLine = 1;
   /** The cursor and the history of the tabs that are not in front. @type {Map<string, EditorState>} */
   #states = new Map();
 
@@ -36,7 +37,7 @@ export class Editor {
   constructor(parent, onInput, onCursor, onPause, complete) {
     this.#complete = complete;
     this.#extensions = [
-      lineNumbers(),
+      lineNumbers({ formatNumber: (number) => String(number + this.#firstLine - 1) }),
       runGutter(onPause),
       history(),
       indentOnInput(),
@@ -104,6 +105,11 @@ export class Editor {
       annotations: [fromPage.of(true), Transaction.addToHistory.of(false)],
       effects: EditorView.scrollIntoView(from),
     });
+  }
+
+  /** @param {number} firstLine */
+  numberFrom(firstLine) {
+    this.#firstLine = firstLine;
   }
 
   /** @param {string} json a list of {@link Mistake} */

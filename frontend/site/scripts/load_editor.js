@@ -1,4 +1,4 @@
-// Downloads the sandbox's editor, which no other page needs.
+// Downloads the editor, which only the sandbox and a lesson's repairs need.
 
 const URL = "/editor.js";
 let nFailures = 0;
@@ -16,7 +16,7 @@ export async function loadEditor() {
 }
 
 /**
- * The page calls this by name: see pages/sandbox/code_mirror.rs.
+ * The page calls this by name: see components/code_mirror.rs.
  * @param {ConstructorParameters<typeof import("./editor.js").Editor>} parameters
  */
 export const createEditor = async (...parameters) => new (await loadEditor())(...parameters);

@@ -66,7 +66,8 @@ fn search_jobs(scope: &DedicatedWorkerGlobalScope, request: &script::search::Req
     script::compiler::preload(request.models.clone());
     let script = script::parse(&request.script).map_err(|error| error.to_string());
     let script = script.as_ref().map_err(String::clone);
-    let mut search = script.clone().and_then(|script| Search::new(script, &request.variant));
+    let mut search =
+        script.clone().and_then(|script| Search::after(script, &request.variant, &request.opening));
     report_until_over(scope, || {
         let search = search.as_mut().map_err(|problem| problem.clone());
         let progress =

@@ -7,6 +7,7 @@ pub(crate) mod upgrade;
 
 use std::collections::BTreeMap;
 
+use frontend_core::documents::Drafts;
 use frontend_core::goal::Choice;
 use frontend_core::running::Tried;
 use frontend_core::session::record::Answers;
@@ -96,6 +97,16 @@ pub(crate) fn set_answers(slug: &str, answers: &Answers) {
     set(&format!("answers.{slug}"), answers);
 }
 
+/// The code that the learner has written in a lesson, by the ID of its question.
+pub(crate) fn drafts(slug: &str) -> BTreeMap<String, Drafts> {
+    get_for_lesson("code", slug).unwrap_or_default()
+}
+
+/// Returns `None` if the storage is full or disabled.
+pub(crate) fn set_drafts(slug: &str, drafts: &BTreeMap<String, Drafts>) -> Option<()> {
+    try_set(&format!("code.{slug}"), drafts)
+}
+
 /// Merges new progress into saved progress, whose lesson may have had another number of steps.
 fn advance(known: Progress, is_done: bool, reached: Progress) -> Progress {
     let furthest = if is_done { reached.of } else { known.step.min(reached.of - 1) };
@@ -155,13 +166,16 @@ pub(crate) struct ExportedProgress {
     /// A challenge's shortest win.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) best: Vec<String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) code: BTreeMap<String, Drafts>,
 }
 
 /// Exports all progress, for transfer to another browser.
 pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
     let export = |(slug, progress): (String, Progress)| {
         let (finished, answers, best) = (finished(&slug), answers(&slug), best_win(&slug));
-        (slug, ExportedProgress { progress, finished, answers, best })
+        let code = drafts(&slug);
+        (slug, ExportedProgress { progress, finished, answers, best, code })
     };
     all_progress().into_iter().map(export).collect()
 }
@@ -175,6 +189,11 @@ pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
         exported.answers.append(&mut answers(&slug));
         set_answers(&slug, &exported.answers);
         save_win(&slug, exported.best);
+        for (question, other) in exported.code {
+            let mut own = drafts(&slug);
+            own.entry(question).or_default().merge(other);
+            set_drafts(&slug, &own);
+        }
         let known = all.entry(slug.clone()).or_default();
         if further(*known, exported.progress) != *known {
             *known = exported.progress;
@@ -193,6 +212,15 @@ pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
 fn further(known: Progress, other: Progress) -> Progress {
     // The number of steps can differ between releases.
     if other.step * known.of.max(1) > known.step * other.of.max(1) { other } else { known }
+}
+
+/// Whether the visitor has caused a lost update on the home page.
+pub(crate) fn has_lost_update() -> bool {
+    get::<String>("lost-update").is_some()
+}
+
+pub(crate) fn set_has_lost_update() {
+    set("lost-update", &"caused");
 }
 
 /// The URL of a public deployment, for links shared from localhost.
@@ -284,9 +312,11 @@ fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
 }
 
 fn set<T: Serialize>(key: &str, value: &T) {
-    if let (Some(storage), Ok(json)) = (storage(), serde_json::to_string(value)) {
-        _ = storage.set_item(&format!("{PREFIX}{key}"), &json);
-    }
+    try_set(key, value);
+}
+
+fn try_set(key: &str, value: &impl Serialize) -> Option<()> {
+    storage()?.set_item(&format!("{PREFIX}{key}"), &serde_json::to_string(value).ok()?).ok()
 }
 
 #[cfg(test)]

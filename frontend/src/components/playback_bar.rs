@@ -73,14 +73,10 @@ pub(crate) fn PlaybackBar(
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer);
     let offers_script = move || match press.get() {
         Press::Run => session.awaits_goal(session.step.get()),
-        Press::ShowAttack => session.n_attack_moves().is_some(),
+        Press::Ask | Press::Answer => session.has_editor(),
         _ => false,
     };
-    let is_walking = move || {
-        session.is_playing()
-            || session.is_busy()
-            || press.get() == Press::ShowAttack && !offers_script()
-    };
+    let is_walking = move || session.is_playing() || session.is_busy();
     let can_submit = move || awaits_answer() && session.picked.read().is_some();
     let lesson = StoredValue::new(use_context::<Arc<Lesson>>().unwrap_or_default());
     let action = move || {
@@ -95,7 +91,7 @@ pub(crate) fn PlaybackBar(
         Press::Continue => "Continue",
         Press::Wait => "Running…",
         _ if offers_script() => "Show me",
-        Press::Skip | Press::ShowAttack => "Skip to the result",
+        Press::Skip => "Skip to the result",
         Press::Ask | Press::Answer if can_submit() => "Submit",
         Press::Ask | Press::Answer => ask_label.get(),
         Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label.get(),
@@ -124,7 +120,7 @@ pub(crate) fn PlaybackBar(
                     data-start=move || (session.step.get() == 0).then_some("")
                     data-running=move || is_running().then_some("")
                     data-walking=move || is_walking().then_some("")
-                    data-waits=move || (awaits_answer() && !can_submit() && session.attack().is_none()).then_some("")
+                    data-waits=move || (awaits_answer() && !can_submit() && !offers_script()).then_some("")
                     data-goal=move || offers_script().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || (is_running() || has_ended()).to_string()
@@ -160,7 +156,7 @@ fn undo_button(session: Session) -> impl IntoView {
             class="button"
             type="button"
             id="undo-button"
-            hidden=move || !session.awaits_goal(session.step.get()) && session.n_attack_moves().is_none()
+            hidden=move || !session.awaits_goal(session.step.get())
             aria-disabled=move || (!session.can_undo_move()).to_string()
             on:click=move |_| session.undo_move()
         >
@@ -177,7 +173,7 @@ fn tray_button(session: Session, tray: RwSignal<bool>) -> impl IntoView {
             type="button"
             id="tray-button"
             data-testid="break"
-            hidden=move || session.is_at_goal() || session.n_attack_moves().is_some()
+            hidden=move || session.is_at_goal()
             aria-expanded=move || tray.get().to_string()
             aria-controls="fault-tray"
             on:click=move |_| tray.update(|open| *open = !*open)

@@ -2,7 +2,6 @@
 //! A phone has one column.
 
 mod aside;
-mod attack;
 mod attempt;
 mod claim_notice;
 mod code;
@@ -14,7 +13,9 @@ mod pause_slider;
 mod paging;
 mod preview;
 mod prose;
+mod repair;
 mod repaired;
+mod shortcut;
 pub(super) mod takeaway;
 mod two_runs;
 pub(super) mod what_if;
@@ -28,7 +29,6 @@ use frontend_core::session::machine::{self, Intent, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::Record;
-use frontend_core::stage::Scene;
 use frontend_core::stops::without_subtitle;
 use leptos::prelude::*;
 use lessons::catalog::short::is_short;
@@ -60,6 +60,7 @@ use code::Code;
 use compare::{CompareDialog, CompareOpen};
 use divergence_notice::DivergenceNotice;
 use prose::Prose;
+use shortcut::Shortcut;
 
 /// `/lessons/{slug}`
 #[component]
@@ -155,7 +156,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         Some(_) => {
             // A ballot lists a review's answers beside its code.
             lesson.focus.iter_mut().for_each(|step| step.pull_request = None);
-            Plan::of_lesson(script, &lesson).with_attacks(&lesson)
+            Plan::of_lesson(script, &lesson)
         }
         None => Plan::with_goals(script, &mut lesson),
     };
@@ -173,8 +174,11 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     }
     let claim = claim.map(|id| linked_claim(session, id));
     let presenter_room = room.filter(|room| room.role == Role::Presenter);
-    let may_advance =
-        move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
+    let shortcut = Shortcut::of(session, &lesson);
+    let may_advance = move || {
+        !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session))
+            && !shortcut.is_some_and(Shortcut::take)
+    };
     let ask_label = Signal::derive(move || {
         let own = if session.failed_repairs().is_empty() { "Answer first" } else { "Choose again" };
         presenter_room.map_or(own, |room| (room.hooks.ask_label)(room))
@@ -240,11 +244,10 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let is_short = is_short(&lesson.entry.slug);
     let has_clicker = Signal::derive(move || is_short && is_presenting.get());
     let stage = SessionStage::new(session, newest, is_injecting, has_clicker);
-    let is_goal = move || session.goal(session.step.get()).is_some() || session.attack().is_some();
+    let is_goal = move || session.goal(session.step.get()).is_some() || session.has_editor();
     let is_projected = Memo::new(move |_| is_presenting.get() && !narrow.get() && !is_goal());
     let has_aside = Signal::derive(move || aside.read().is_some());
-    let is_attack = Memo::new(move |_| matches!(*aside.read(), Some(Aside::Attack(..))));
-    let code = Code::new(session, stage.stage, has_aside, is_attack, is_projected);
+    let code = Code::new(stage.stage, has_aside, is_projected);
     provide_context(code);
     // A remote injects faults without opening the tray.
     let is_interrupted = move || is_what_if.get() || (room.is_some() && session.is_off_script());
@@ -271,7 +274,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let (aside, lesson) = (aside.get(), Arc::clone(&drawn));
         // A repair's run replaces this context, which outlives its view.
         provide_context(lesson.clone());
-        code.repair.set(Scene::of_controls(Vec::new()));
+        code.repair.set(Vec::new());
         untrack(|| match aside {
             Some(aside) => {
                 lazy_view!(panels, |aside: Aside, session: Session, lesson: Arc<Lesson>| aside

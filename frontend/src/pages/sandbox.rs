@@ -4,7 +4,6 @@
 //!
 //! Invariant: opening a scenario never modifies a saved scenario, and typing creates no lab.
 
-mod code_mirror;
 mod editor;
 mod ending;
 mod fault_boxes;
@@ -12,7 +11,6 @@ mod library;
 mod run_choice;
 mod runtime;
 mod saved;
-mod search;
 mod state;
 mod tabs;
 mod verdict;

@@ -2,7 +2,7 @@
 
 use frontend_core::playback::{Snapshot, Tone};
 use frontend_core::running::scene::{Choice, Venue};
-use frontend_core::running::{Actor, Tried};
+use frontend_core::running::{Actor, Topic, Tried};
 use frontend_core::stage::{Place, Report, Scene};
 use leptos::prelude::*;
 use lessons::catalog::PATH_START;
@@ -49,6 +49,9 @@ pub(super) fn stage(
             let (tone, label) = rating.label();
             listings[0].lines[before].gap_note.get_or_insert_with(|| (tone, label.to_owned()));
         }
+        // The sandbox has its own link, and a coordinator's listing is no function.
+        let has_edit = tried.is_none() && Topic::of(own.design) != Topic::TwoPhaseCommit;
+        listings[0].edit_url = has_edit.then(|| running.edit_url());
         report.note = note(running, report.note);
         if let Some(text) = delay(running) {
             report = Report { before: report.before, ..Report::new(Tone::Plain, "", text) };

@@ -151,6 +151,11 @@ impl Running {
         self.system.read().is_opening(&self.player.read())
     }
 
+    /// Opens the function and the run so far in the sandbox's editor.
+    pub(super) fn edit_url(self) -> String {
+        format!("/lab#edit={}", self.record.read())
+    }
+
     pub(super) fn can_undo(self) -> bool {
         !self.history.read().is_empty()
     }

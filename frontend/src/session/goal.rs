@@ -1,6 +1,5 @@
-//! Plays the open goal's game in the session's lab, and passes on the moves of an attack.
+//! Plays the open goal's game in the session's lab.
 
-use frontend_core::goal::attack::{self, Attack};
 use frontend_core::goal::{Board, Choice, Game, LessonLab, Standing};
 use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
@@ -63,31 +62,6 @@ impl Session {
         storage::set_goal_moves(&id, &moves);
     }
 
-    pub(super) fn restore_attack(self) {
-        if let Some((id, moves)) = storage::goal_moves() {
-            self.dispatch(Input::RestoreAttack(id, moves));
-        }
-    }
-
-    /// The attack on the chosen repair, with its ID.
-    pub(crate) fn attack(self) -> Option<(String, Attack)> {
-        self.machine.read().attack().map(|(id, attack)| (id, attack.clone()))
-    }
-
-    /// The option whose repair is on screen.
-    pub(crate) fn open_repair(self) -> Option<usize> {
-        self.machine.read().open_repair()
-    }
-
-    /// The number of moves in the open attack, if the learner makes them.
-    pub(crate) fn n_attack_moves(self) -> Option<usize> {
-        Some(self.attack()?.1.own_moves()?.len())
-    }
-
-    pub(crate) fn change_attack(self, input: attack::Input) {
-        self.dispatch(Input::Attack(input));
-    }
-
     /// The goal that a step is, if any.
     pub(crate) fn goal(self, step: usize) -> Option<Goal> {
         let variant = self.variant.get();
@@ -104,13 +78,13 @@ impl Session {
         self.machine.read().record.run().won.iter().any(|won| won == goal)
     }
 
-    /// Whether a goal or an attack is open, whose moves are then the only faults.
+    /// Whether a goal is open, whose moves are then the only faults.
     pub(crate) fn is_at_goal(self) -> bool {
-        self.machine.read().is_in_game()
+        self.machine.read().is_at_goal()
     }
 
     pub(crate) fn can_undo_move(self) -> bool {
-        !matches!(self.machine.read().moves(), ([], [])) || self.n_attack_moves() > Some(0)
+        !matches!(self.machine.read().moves(), ([], []))
     }
 
     pub(crate) fn undo_move(self) {

@@ -198,6 +198,11 @@ impl Session {
         self.machine.read().working_repair()
     }
 
+    /// Whether the open step has a repair that the learner writes.
+    pub(crate) fn has_editor(self) -> bool {
+        self.machine.read().has_editor()
+    }
+
     /// Whether a question must be answered before the step can run.
     pub(crate) fn waits_for_answer(self, step: usize) -> bool {
         let log = self.log_state.get();

@@ -100,7 +100,6 @@ impl Session {
         let record = store.initial_record(&self.machine.read_untracked().plan);
         self.shell.write_value().store = Some(store);
         self.open(record.unwrap_or_default(), Runtime::Live, Intent::Look);
-        self.restore_attack();
         let listener = window_event_listener(leptos::ev::storage, move |_| {
             let plan = self.machine.read_untracked().plan.clone();
             let changed =

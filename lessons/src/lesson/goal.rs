@@ -31,9 +31,6 @@ pub struct Goal {
     /// The name of each call in the clients' function, if the script has a model.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub job: Vec<String>,
-    /// The words for a win that breaks one of the model's rules.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub breaks: Vec<BreakText>,
     /// The buttons of a puzzle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<MoveText>,
@@ -48,24 +45,10 @@ pub struct Goal {
     pub misses: Vec<(String, String)>,
     /// The caption of every win.
     pub caption: String,
-    /// For an attack that cannot be won, what the search has covered.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub search_result: String,
     /// What every win teaches.
     pub won_html: String,
     /// The author's wording for rows, which must fit every run.
     pub row_labels: Vec<RowLabel>,
-}
-
-/// What it means that a run has broken one of a model's rules.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BreakText {
-    /// The rule's title.
-    pub rule: String,
-    /// The caption of such a run.
-    pub caption: String,
-    /// The label on the store's card, in place of the rule's title.
-    pub damage: Option<String>,
 }
 
 /// The words on a puzzle's button.

@@ -2,7 +2,7 @@
 
 use super::page::Page;
 use super::talk_text::Kind;
-use super::{attacks, focus, goals, maps, simulate};
+use super::{focus, maps, simulate};
 use crate::lesson::{Attempts, Lesson};
 use script::parse;
 
@@ -31,11 +31,7 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
         })
         .chain(what_ifs)
         .collect();
-    let (own, directives): (Vec<_>, Vec<_>) =
-        page.attempts.iter().cloned().partition(attacks::takes);
-    let attacks = attacks::read(&own, lesson)?;
-    let text = text.to_owned() + &attacks::script(&attacks);
-    let script = parse(&text).map_err(|error| error.to_string())?;
+    let script = parse(text).map_err(|error| error.to_string())?;
     if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
         return Err(format!("variant {} is not one of {}", variant.id, ids.join(", ")));
     }
@@ -48,13 +44,10 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
     let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
     let mut steps = focus::build(&script, &[])?;
-    attacks::add_nodes(&attacks, lesson, &script, &mut steps)?;
-    focus::apply_to_all(&mut steps, &directives, &maps)?;
+    focus::apply_to_all(&mut steps, &page.attempts, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
-    attacks.iter().try_for_each(|it| goals::check_breaks(&it.goal, &script))?;
-    let attacks = attacks.into_iter().map(|it| it.goal.with_job(&script)).collect();
-    Ok(Attempts { script: text, steps, attacks })
+    Ok(Attempts { script: text.to_owned(), steps })
 }
 
 #[cfg(test)]
@@ -69,11 +62,6 @@ mod tests {
         focus::add(&mut lesson, &page).unwrap();
         for (from, to, problem) in [
             ("a-first-fenced", "stale-write-5", "stale-write-5 is not one of"),
-            (
-                "[swap] step",
-                "[stale-write-1] step extra \"Extra\"\n[swap] step",
-                "remove the step of stale-write-1",
-            ),
             (
                 "  [a-first] B write",
                 "  [a-first] B read ledger balance token=none\n  [a-first] B write",

@@ -12,8 +12,10 @@ const WORDS_PER_MINUTE: usize = 160;
 const STEP_SECONDS: usize = 15;
 /// To think about a question, once it has been read.
 const QUESTION_SECONDS: usize = 20;
-/// To make the moves of a goal, or of an attack on a repair.
+/// To make the moves of a goal.
 const GOAL_SECONDS: usize = 40;
+/// To edit a function and read the search's verdict, beyond the time for its question.
+const EDIT_SECONDS: usize = 40;
 
 /// The steps that Next goes through, with their variants: the default variant, and then Part 2.
 fn shown_steps<'a>(lesson: &'a Lesson, script: &'a Script) -> Vec<(&'a str, &'a Step)> {
@@ -32,14 +34,14 @@ fn shown_steps<'a>(lesson: &'a Lesson, script: &'a Script) -> Vec<(&'a str, &'a 
 pub(super) fn reader_minutes(
     mut lesson: Lesson,
     mut script: Script,
-    has_attack: bool,
+    n_editors: usize,
     takeaways_html: &str,
 ) -> u32 {
     adapt_for_learner(&mut script, &mut lesson);
     let goals = &lesson.goals;
     let mut texts = vec![lesson.intro_html.as_str(), takeaways_html];
     texts.extend(goals.iter().flat_map(|goal| [goal.task.as_str(), &goal.won_html]));
-    let mut seconds = (goals.len() + usize::from(has_attack)) * GOAL_SECONDS;
+    let mut seconds = goals.len() * GOAL_SECONDS + n_editors * EDIT_SECONDS;
     for (variant, step) in shown_steps(&lesson, &script) {
         let Some(prose) = lesson.step(&step.id) else { continue };
         texts.extend([&prose.html, prose.in_variant(variant).unwrap_or_default()]);

@@ -3,7 +3,7 @@
 use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
-use crate::lesson::{BreakText, Goal, MoveText};
+use crate::lesson::{Goal, MoveText};
 use script::Script;
 
 pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {
@@ -37,7 +37,6 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
             ("move", [], _) => add_move(&mut goal.moves, directive.pair()?)?,
             ("caption", [], text) => set_once(&mut caption, text, CAPTION_CHARS_MAX)?,
             ("status", [], _) => add_text(&mut goal.statuses, directive)?,
-            ("breaks", [], _) => add_break(&mut goal.breaks, directive)?,
             ("miss", [], _) => add_text(&mut goal.misses, directive)?,
             ("miss-hint", [], _) => add_text(&mut goal.miss_hints, directive)?,
             ("label", [], _) => add_label(&mut goal.row_labels, directive.pair()?)?,
@@ -56,10 +55,7 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
 }
 
 /// Adds a directive of the form `ID: TEXT`, which can have several IDs.
-pub(super) fn add_text(
-    texts: &mut Vec<(String, String)>,
-    directive: &Directive,
-) -> Result<(), String> {
+fn add_text(texts: &mut Vec<(String, String)>, directive: &Directive) -> Result<(), String> {
     let (name, (ids, text)) = (&directive.name, directive.pair()?);
     check_length(text, CAPTION_CHARS_MAX).map_err(|problem| format!("@{name} {ids}: {problem}"))?;
     for id in ids.split(' ') {
@@ -71,23 +67,6 @@ pub(super) fn add_text(
     Ok(())
 }
 
-/// Adds a directive of the form `RULE: CAPTION`, which can end with `| LABEL`.
-pub(super) fn add_break(breaks: &mut Vec<BreakText>, directive: &Directive) -> Result<(), String> {
-    let (rule, text) = directive.pair()?;
-    let (caption, damage) = text.split_once(" | ").map_or((text, None), |it| (it.0, Some(it.1)));
-    check_length(caption, CAPTION_CHARS_MAX).map_err(|it| format!("@breaks {rule}: {it}"))?;
-    let damage = damage.map(str::to_owned);
-    breaks.push(BreakText { rule: rule.to_owned(), caption: caption.to_owned(), damage });
-    Ok(())
-}
-
-/// A misspelled title would leave a win without its caption.
-pub(super) fn check_breaks(goal: &Goal, script: &Script) -> Result<(), String> {
-    let is_stated = |title: &str| script.stated_rules(&goal.variant).any(|it| it.title == title);
-    let unknown = goal.breaks.iter().find(|it| !is_stated(&it.rule));
-    unknown.map_or(Ok(()), |it| Err(format!("@breaks: the model has no rule {:?}", it.rule)))
-}
-
 fn add_move(moves: &mut Vec<MoveText>, (id, text): (&str, &str)) -> Result<(), String> {
     if moves.iter().any(|other| other.id == id) {
         return Err(format!("@move {id} appears twice"));
@@ -97,14 +76,13 @@ fn add_move(moves: &mut Vec<MoveText>, (id, text): (&str, &str)) -> Result<(), S
     Ok(())
 }
 
-pub(super) fn check_hints(goal: &Goal) -> Result<(), String> {
+fn check_hints(goal: &Goal) -> Result<(), String> {
     let unknown = goal.miss_hints.iter().find(|(id, _)| goal.misses.iter().all(|it| it.0 != *id));
     unknown.map_or(Ok(()), |(id, _)| Err(format!("add @miss {id}, or remove its hint")))
 }
 
 fn check(goal: &Goal, page: &Page, script: &Script, others: &[Goal]) -> Result<(), String> {
     check_hints(goal)?;
-    check_breaks(goal, script)?;
     if let Some(id) = goal.listings.iter().find(|id| !page.listings.contains_key(*id)) {
         return Err(format!("add `## code {id}: Title`"));
     }
@@ -140,7 +118,6 @@ mod tests {
             ("@miss stored", "@miss no-debit", "@miss no-debit appears twice"),
             ("@miss stored", "@miss-hint typo", "add @miss typo"),
             ("@miss stored:", "@move a: A\n@move a:", "@move a appears twice"),
-            ("@miss stored:", "@breaks Typo: A.\n@miss stored:", "no rule \"Typo\""),
             ("@miss stored:", "@code typo\n@miss stored:", "## code typo"),
         ] {
             let page = Page::parse(&source.markdown.replace(from, to)).unwrap();

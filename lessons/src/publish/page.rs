@@ -39,6 +39,8 @@ pub(super) struct Page {
     pub(super) variants: BTreeMap<String, String>,
     pub(super) steps: BTreeMap<String, StepText>,
     pub(super) goals: BTreeMap<String, GoalText>,
+    /// The directives of each editor, by the ID of its question.
+    pub(super) editors: BTreeMap<String, Vec<Directive>>,
     pub(super) map: Option<MapText>,
     pub(super) designs: Option<MapText>,
     /// The text of `## designs`.
@@ -88,6 +90,7 @@ enum Section {
     Question(String),
     Goal(String),
     GoalWon(String),
+    Editor(String),
     Map,
     Designs,
     Debrief,
@@ -116,6 +119,7 @@ impl Page {
             variants: BTreeMap::new(),
             steps: BTreeMap::new(),
             goals: BTreeMap::new(),
+            editors: BTreeMap::new(),
             map: None,
             designs: None,
             designs_script: String::new(),
@@ -168,6 +172,7 @@ impl Page {
                 Goal(id.to_owned())
             }
             (["#", "won"], Goal(id)) => GoalWon(id.clone()),
+            (["editor", id], _) => Editor((*id).to_owned()),
             ([name @ ("map" | "designs"), subject], _) => {
                 let (slot, section) = match *name {
                     "map" => (&mut self.map, Map),
@@ -205,6 +210,7 @@ impl Page {
             Section::Intro => self.directives.push(directive),
             Section::Step(id) => self.step(id).directives.push(directive),
             Section::Goal(id) => self.goal(id).directives.push(directive),
+            Section::Editor(id) => self.editors.entry(id.clone()).or_default().push(directive),
             Section::Debrief if directive.name == "checklist" => {
                 for checklist::Item { question, advice } in checklist::ITEMS {
                     self.debrief.extend(["1. **", question, "** ", advice, "\n"]);
@@ -216,7 +222,7 @@ impl Page {
             Section::Talk => self.talk.add_directive(directive),
             _ => {
                 return Err(format!(
-                    "put @{} in the introduction, or below `## step`, `## goal`, `## map`, `## attempts` or `## short`",
+                    "put @{} in the introduction, or below `## step`, `## goal`, `## editor`, `## map`, `## attempts` or `## short`",
                     directive.name
                 ));
             }
@@ -243,7 +249,11 @@ impl Page {
             Section::Fix => &mut self.fix,
             Section::Notes => &mut self.notes,
             Section::Talk => return self.talk.add_line(line),
-            Section::Sources | Section::Safeguards | Section::Attempts | Section::Map
+            Section::Sources
+            | Section::Safeguards
+            | Section::Attempts
+            | Section::Editor(_)
+            | Section::Map
                 if line.is_empty() =>
             {
                 return Ok(());
@@ -258,7 +268,7 @@ impl Page {
                 self.safeguards.push(format!("{module}: {label}"));
                 return Ok(());
             }
-            Section::Attempts | Section::Map => {
+            Section::Attempts | Section::Editor(_) | Section::Map => {
                 return Err(format!("{line}: this section takes only directives"));
             }
         };

@@ -58,6 +58,7 @@ pub(super) fn read(text: &Section, page: &Page, full: &Lesson) -> Result<Lesson,
     }
     screens::add_focus(page, &script, &mut lesson)?;
     lesson.attempts.clone_from(&full.attempts);
+    lesson.editors.clone_from(&full.editors);
     lesson.what_ifs = talk::raised_in(&lesson, &full.what_ifs);
     lesson.takeaway = takeaway::read(text, &lesson)?;
     remove_unused_nodes(&mut script, &lesson);

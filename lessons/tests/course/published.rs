@@ -95,7 +95,7 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
-    // The card payment has no short version, because a learner finds its fixes by attacking them.
+    // The card payment has no short version.
     let path = lessons::catalog::path::lessons().filter(|slug| *slug != "charge-a-card-once");
     let path: Vec<_> = path.collect();
     let mut taught: Vec<_> = taught.collect();

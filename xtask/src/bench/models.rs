@@ -59,7 +59,8 @@ fn print_row(name: &str, Measured { status, n_states, seconds, peak_mb }: Measur
 }
 
 /// Each variant of a lesson or of its attempts that has a model, as its lesson, ID and script. One without
-/// a rule gets a rule that never breaks, so that the search visits every state.
+/// a rule gets a rule that never breaks, so that the search visits every state. The models of the
+/// editors follow, if they have rules.
 fn course_models() -> Result<Vec<[String; 3]>> {
     let mut all = Vec::new();
     for lesson in lessons::publish::Source::all()? {
@@ -79,6 +80,13 @@ fn course_models() -> Result<Vec<[String; 3]>> {
                 all.push([lesson.slug.to_owned(), variant.clone(), text]);
             }
         }
+        let is_unused = |source: &str| !lesson.script.contains(source);
+        for (name, source) in lesson.models.iter().filter(|it| is_unused(it.1)) {
+            let script = script::parse(source).map_err(|error| anyhow!("{error}"))?;
+            if script.stated_rules("").next().is_some() {
+                all.push([format!("{}/{name}", lesson.slug), String::new(), source.clone()]);
+            }
+        }
     }
     Ok(all)
 }
@@ -86,8 +94,9 @@ fn course_models() -> Result<Vec<[String; 3]>> {
 /// Each run has its own process, so that it starts cold as a Web Worker does.
 fn ours(project: &Project, text: &str, variant: &str) -> Result<Measured> {
     let models = script::parse(text).map_err(|error| anyhow!("{error}"))?.compiled_models();
-    let request =
-        Request { script: text.to_owned(), variant: variant.to_owned(), models, cues: Vec::new() };
+    let (script, variant, (opening, cues)) =
+        (text.to_owned(), variant.to_owned(), Default::default());
+    let request = Request { script, variant, models, opening, cues };
     let file = project.scratch("search-request.json");
     fs::write(&file, serde_json::to_string(&request)?)?;
     let mut command = project.command("node");

@@ -66,6 +66,7 @@ pub(super) const APP: &[&str] = &[
     "44-stage-columns.css",
     "45-lesson-asides.css",
     "45-lesson-phone.css",
+    "45-lesson-repair.css",
     "45-listing.css",
     "45-review.css",
     "45-schedule.css",

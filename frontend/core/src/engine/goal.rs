@@ -3,7 +3,6 @@
 //!
 //! Invariant: every win leaves the script's state, as far as a later step shows it.
 
-pub mod attack;
 mod job;
 mod lab;
 mod load;
@@ -52,7 +51,7 @@ pub enum Choice {
         n_shops: usize,
         n_keys: usize,
     },
-    /// Lets a timer fire: the coordinator's alarm, or a client's watchdog.
+    /// Lets the coordinator's alarm fire.
     Alarm,
     /// Delivers every held message, and then the responses to them.
     DeliverAll,
@@ -95,8 +94,6 @@ pub struct Board {
     status: Option<&'static str>,
     /// The ID of the lesson's `@miss`.
     miss: Option<&'static str>,
-    /// The store's label, in the lesson's words.
-    damage: Option<String>,
 }
 
 impl Board {

@@ -76,10 +76,6 @@ impl Simulation {
         self.run(async |runner| runner.run_to_end().await)
     }
 
-    pub(crate) fn driver(&self) -> Rc<SimDriver> {
-        Rc::clone(&self.driver)
-    }
-
     pub(crate) fn script(&self) -> &Script {
         self.runner.script()
     }

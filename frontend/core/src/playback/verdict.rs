@@ -48,7 +48,7 @@ impl<'a> Verdict<'a> {
     }
 
     /// The updates that these events erased, oldest first.
-    pub(crate) fn lost_updates(&self) -> impl Iterator<Item = &'a Update> {
+    pub fn lost_updates(&self) -> impl Iterator<Item = &'a Update> {
         let lost = self.findings().filter(|finding| finding.invariant == Invariant::NoLostUpdate);
         lost.filter_map(Finding::write).flat_map(|write| &write.lost)
     }

@@ -27,7 +27,6 @@ use protocol::transaction::{Leg, Legs};
 use script::{Script, parse};
 use test_support::script_folders;
 
-use crate::engine::goal::attack::{self, Attack};
 use crate::engine::session::plan::Plan;
 use crate::engine::simulation::Simulation;
 use crate::playback::{Playback, Snapshot};
@@ -383,16 +382,7 @@ pub fn scripted_talks() -> Vec<ScriptedLesson> {
             .attempts
             .iter()
             .flat_map(|it| scripted(&lesson.entry.slug, &it.script, &it.steps));
-        all.extend(attempts.filter(|run| lesson.what_if(&run.steps[0].variant).is_some()).map(
-            |mut run| {
-                if let Some(attack) =
-                    attack::Run::new(lesson, &run.steps[0].variant, &Attack::FINISHED.moves)
-                {
-                    run.log = attack.preview.log;
-                }
-                run
-            },
-        ));
+        all.extend(attempts.filter(|run| lesson.what_if(&run.steps[0].variant).is_some()));
     }
     all
 }

@@ -78,8 +78,12 @@ fn calls(text: &str, name: &str) -> Vec<Completion> {
     calls.iter().map(|it| Completion::of_call(it.name, it.parameters, it.description)).collect()
 }
 
+pub(super) fn exported_names() -> impl Iterator<Item = String> {
+    exports().map(|it| it.label)
+}
+
 /// All that "fencepost" exports.
-fn imports(text: &str) -> Vec<Completion> {
+fn exports() -> impl Iterator<Item = Completion> {
     let kinds = Kind::VARIANTS.iter();
     let kinds = kinds.map(|it| Completion::of_call(it.into(), it.parameters(), it.description()));
     let helpers = Helper::VARIANTS.iter().map(|helper| {
@@ -87,11 +91,15 @@ fn imports(text: &str) -> Vec<Completion> {
         Completion::of_call(name, parameters, description)
     });
     let units = UNITS.map(|(name, ms)| Completion::new(name, &format!("{ms} milliseconds.")));
+    kinds.chain(helpers).chain(units)
+}
+
+fn imports(text: &str) -> Vec<Completion> {
     let with_import = |own: Completion| {
         let import = import_of(text, &own.label);
         Completion { import: import.map(|(at, it)| (text[..at].encode_utf16().count(), it)), ..own }
     };
-    kinds.chain(helpers).chain(units).map(with_import).collect()
+    exports().map(with_import).collect()
 }
 
 /// The reference's declarations, and those of its commands that `declarations` can run, with its names.

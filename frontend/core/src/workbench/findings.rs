@@ -43,6 +43,7 @@ impl Subject {
             script: self.file.clone(),
             variant: self.variant.clone(),
             models: self.script().compiled_models(),
+            opening: Vec::new(),
             cues: failure.map(|it| it.progress.cues.clone()).unwrap_or_default(),
         }
     }

@@ -36,7 +36,7 @@ pub(crate) fn controls(stage: Stage, nodes: Signal<Vec<NodeId>>, title: String) 
     });
     view! {
         {buttons(stage, main)}
-        <Show when=move || !more.read().is_empty()>{menu(stage, "…", name, more)}</Show>
+        <Show when=move || !more.read().is_empty()>{menu(stage, name, more)}</Show>
     }
     .into_any()
 }

@@ -43,6 +43,7 @@ pub(crate) fn code(listings: Memo<Vec<Listing>>, stage: Stage) -> AnyView {
                 {move || titles.get().into_iter().enumerate().map(title).collect_view()}
                 {move || shown.read().has_failed.then(failure)}
                 {gaps.legend()}
+                {move || shown.get().edit_url.map(|url| view! { <a href=url>"Edit"</a> })}
             </div>
             <ol class="code-card-lines mono"><For each=move || 0..n_lines.get() key=|index| *index children=item /></ol>
             {move || gaps.before(n_lines.get())}

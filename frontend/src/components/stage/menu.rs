@@ -9,12 +9,7 @@ use web_sys::{Event, KeyboardEvent};
 use super::Stage;
 
 /// It closes on Escape, and when a press or the focus goes elsewhere.
-pub(super) fn menu(
-    stage: Stage,
-    text: &'static str,
-    name: Signal<String>,
-    more: Memo<Vec<Control>>,
-) -> AnyView {
+pub(super) fn menu(stage: Stage, name: Signal<String>, more: Memo<Vec<Control>>) -> AnyView {
     let (is_open, toggle, root) =
         (RwSignal::new(false), NodeRef::<Button>::new(), NodeRef::<Div>::new());
     let close = move || {
@@ -53,7 +48,7 @@ pub(super) fn menu(
                 aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
             >
-                {text}
+                "…"
             </button>
             <Show when=move || is_open.get()>{list()}</Show>
         </div>

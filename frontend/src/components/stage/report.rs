@@ -5,17 +5,14 @@ use leptos::prelude::*;
 
 use super::Stage;
 use super::button::buttons;
-use super::menu::menu;
 use crate::components::inline_code::with_code;
 
 /// A page has one report of its run.
 pub(crate) const REPORT_ID: &str = "report";
-const OTHER_FIXES: &str = "Other fixes";
 
 /// `more` is what only this page adds, such as a countdown or its links.
 pub(crate) fn report(stage: Stage, more: AnyView) -> AnyView {
     let prompt = move || Some(stage.report.read().prompt).filter(|it| !it.is_empty());
-    let fixes = Memo::new(move |_| stage.controls_at(|it| *it == Place::OtherFixes));
     view! {
         <section class="report plays" id=REPORT_ID aria-label="Outcome" tabindex="-1" data-tone=move || stage.report.read().tone.class()>
             <div role="status">{move || status(stage.report.get())}</div>
@@ -23,7 +20,6 @@ pub(crate) fn report(stage: Stage, more: AnyView) -> AnyView {
             <div class="choices">
                 {move || prompt().map(|it| view! { <b>{it}</b> })}
                 {choices(stage, Place::Prompt)}
-                <Show when=move || !fixes.read().is_empty()>{menu(stage, OTHER_FIXES, OTHER_FIXES.into(), fixes)}</Show>
             </div>
             {details(stage)}
             {more}

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use frontend_core::session::outline::Page;
 use leptos::prelude::*;
-use lessons::lesson::{Comparison, Lesson, Prediction, Replacement, Takeaway, WhatIf};
+use lessons::lesson::{Comparison, Lesson, Replacement, Takeaway, WhatIf};
 
-use super::{attack, attempt, crash_maps, pause_slider, repaired, takeaway, two_runs, what_if};
+use super::repair::{self, Judged};
+use super::{attempt, crash_maps, pause_slider, repaired, takeaway, two_runs, what_if};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -14,8 +15,8 @@ use crate::session::Session;
 pub(super) enum Aside {
     /// The repair with this variant of the attempts' script.
     Repair(String),
-    /// An attack on the repair that is this option of a question.
-    Attack(Prediction, usize),
+    /// The verdict on the code in a repair's editor.
+    Verdict,
     PauseSlider,
     /// The right repair, which the step after this one runs.
     Repaired(usize),
@@ -35,7 +36,7 @@ impl Aside {
         tray: RwSignal<bool>,
     ) -> Memo<Option<Self>> {
         let room = use_context::<InRoom>();
-        let questions: Vec<_> = lesson.steps.iter().flat_map(|it| it.predictions.clone()).collect();
+        let judged = Judged::provide();
         Memo::new(move |_| {
             if let Some(shown) = room.and_then(|room| what_if::shown(room, &lesson)) {
                 return Some(Self::WhatIf(shown));
@@ -45,15 +46,13 @@ impl Aside {
                 return None;
             }
             let is_on_script = !session.is_off_script();
+            let has_editor = session.has_editor();
+            if has_editor && is_on_script && judged.verdict.read().is_some() {
+                return Some(Self::Verdict);
+            }
             let working = session.working_repair().filter(|_| is_on_script);
-            if let Some(option) = session.shown_repair().or(working) {
+            if let Some(option) = session.shown_repair().or(working).filter(|_| !has_editor) {
                 let id = session.question(step)?;
-                if session.attack().is_some() {
-                    return Some(Self::Attack(
-                        questions.iter().find(|it| it.id == id)?.clone(),
-                        option,
-                    ));
-                }
                 let run = attempt::variant(&lesson, &id, option);
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
@@ -84,7 +83,7 @@ impl Aside {
     pub(super) fn view(self, session: Session, lesson: Arc<Lesson>) -> AnyView {
         match self {
             Self::Repair(variant) => attempt::repair(lesson, &variant).into_any(),
-            Self::Attack(question, option) => attack::figure(session, lesson, question, option),
+            Self::Verdict => repair::figure(),
             Self::PauseSlider => pause_slider::figure(),
             Self::Repaired(step) => repaired::figure(session, &lesson, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), lesson),

@@ -29,7 +29,7 @@ pub(super) fn variant(lesson: &Lesson, question: &str, option: usize) -> Option<
 pub(super) fn repair(lesson: Arc<Lesson>, variant: &str) -> Option<AnyView> {
     let (code, run) = (use_context::<Code>()?, Run::start(lesson, variant, REPAIR_PACE)?);
     let listings = run.listings;
-    Effect::new(move |_| code.repair.write().listings = listings.get());
+    Effect::new(move |_| code.repair.set(listings.get()));
     Some(run.view(None))
 }
 
@@ -83,7 +83,7 @@ impl Run {
 
 /// A what-if has a `question`, which Present mode shows above the diagram, with whether its run
 /// has ended in damage.
-pub(super) fn frame(
+fn frame(
     diagram: AnyView,
     is_playing: Signal<bool>,
     question: Option<(String, Memo<bool>)>,

@@ -23,9 +23,10 @@ pub(super) const QUESTION: &str = "question";
 pub(super) const CONTINUE_BUTTON: &str = "way-on";
 
 /// Handles the Next button, on this page or on the presenter's remote page. At a question it only
-/// moves focus.
+/// moves focus, and at an editor it shows the course's fix.
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
+        Press::Ask | Press::Answer if untrack(|| session.has_editor()) => session.answer(NO_GUESS),
         // A wrong repair's run can hide the other options.
         Press::Ask | Press::Answer if untrack(|| session.shown_repair()).is_some() => {
             session.show_repair(None);
@@ -47,10 +48,6 @@ pub(super) fn submit_picked(session: Session) -> bool {
 /// submits the selected option, or no guess if none is selected.
 pub(super) fn press_key(session: Session) {
     match untrack(|| session.next_press()) {
-        Press::Ask | Press::Answer if untrack(|| session.attack()).is_some() => {
-            press_button(session);
-            session.mark_question_shown();
-        }
         Press::Ask => {
             if let Some(question) = by_id(QUESTION) {
                 reveal(&question);
@@ -87,8 +84,8 @@ pub(super) fn select_option(session: Session, lesson: &Lesson, nth: usize) -> bo
     let prediction = lesson.steps.iter().find_map(|step| step.prediction(&question));
     let open = untrack(|| lesson.focus_at(&session.variant.read(), session.step.get()));
     let order = match open.and_then(|it| it.pull_request.as_ref()) {
-        // An attack hides the options.
-        _ if untrack(|| session.attack()).is_some() => Vec::new(),
+        // An editor has no options to select.
+        _ if untrack(|| session.has_editor()) => Vec::new(),
         Some(code) => code.shown_order(),
         None => prediction.map(Prediction::shown_order).unwrap_or_default(),
     };

@@ -27,6 +27,5 @@ fn content() -> AnyView {
         Some(TTL_S.into()),
         on_input,
     );
-    (slider, preview::diagram(Signal::derive(move || pause::preview(pause_s.get())), None))
-        .into_any()
+    (slider, preview::diagram(Signal::derive(move || pause::preview(pause_s.get())))).into_any()
 }

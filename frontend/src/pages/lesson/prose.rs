@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
-use lessons::lesson::{Lesson, Prediction, StepProse, VariantProse};
+use lessons::lesson::{Lesson, Prediction, VariantProse};
 use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
@@ -13,7 +13,7 @@ use crate::components::prediction::{Grading, PredictionCard, Repairs, reviewed_c
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
 use crate::pages::lesson::code::Code;
-use crate::pages::lesson::{attempt, next, paper};
+use crate::pages::lesson::{attempt, next, paper, repair};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -106,15 +106,12 @@ fn step_page(
     let question_id = Memo::new(move |_| session.question(step));
     let predictions = prose.predictions.clone();
     let code = expect_context::<Code>();
+    let has_editor = untrack(|| session.has_editor());
     let question = move || {
-        if code.is_attack.get() {
-            return Some(untrack(|| {
-                lazy_view!(panels, |session: Session, code: Code| {
-                    goal::attack_card(session, code.repair_stage)
-                })
-            }));
-        }
         let id = question_id.get()?;
+        if has_editor {
+            return Some(untrack(|| repair::card(session, id)));
+        }
         let prediction = predictions.iter().find(|prediction| prediction.id == id)?;
         Some(untrack(|| match use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
             Some(room) => (room.hooks.vote)(room, prediction, outcome, narrow),
@@ -141,8 +138,9 @@ fn step_page(
     });
     let pull_request = lesson.focus_at(variant, step).and_then(|it| it.pull_request.clone());
     let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
-    let html = step_html(session, lesson, prose, text, variant, step);
-    let text = || view! { <div class="text" inner_html=move || html.get()></div> };
+    let own = prose.in_variant(variant).unwrap_or_default();
+    let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), text, own].concat();
+    let text = || view! { <div class="text" inner_html=html.clone()></div> };
     let picked = Signal::derive(move || session.open_question().and(session.picked.get()));
     view! {
         <div class="step-text">
@@ -156,30 +154,11 @@ fn step_page(
             {(!lesson.entry.in_an_hour).then(|| view! { <TtlNotice session step /> })}
         </div>
         {pull_request.is_some().then(|| view! { <div class="review-description">{text()}</div> })}
-        {code.in_text()}
+        {move || (!has_editor || question_id.read().is_none()).then(|| code.in_text())}
         {question}
         {goal}
     }
     .into_any()
-}
-
-/// A step's text. During an attack, the repair takes its place.
-fn step_html(
-    session: Session,
-    lesson: &Lesson,
-    prose: &StepProse,
-    text: &str,
-    variant: &str,
-    step: usize,
-) -> Memo<String> {
-    let own = prose.in_variant(variant).unwrap_or_default();
-    let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), text, own].concat();
-    let (prose, is_attack) = (prose.clone(), expect_context::<Code>().is_attack);
-    let repair = move || {
-        let option = session.open_repair().filter(|_| is_attack.get())?;
-        Some(prose.prediction(&session.question(step)?)?.options.get(option)?.text_html.clone())
-    };
-    Memo::new(move |_| repair().unwrap_or_else(|| html.clone()))
 }
 
 /// The learner's own question. It scrolls into view when the answer is graded.

@@ -2,17 +2,13 @@
 
 use frontend_core::documents::{Files, Part};
 use frontend_core::playback::Snapshot;
-use frontend_core::wording::plain;
 use frontend_core::workbench::completion;
 use frontend_core::workbench::gutter::{self, Pause};
-use leptos::html::Div;
 use leptos::prelude::*;
-use script::Mistake;
-use wasm_bindgen_futures::spawn_local;
 
-use super::code_mirror::{CodeMirror, Listener, Marks};
 use super::{SandboxState, fault_boxes, saved, versions};
 use crate::browser::scroll::after_paint;
+use crate::components::code_mirror::{Listener, Marks, Widget};
 use crate::components::diagram::SelectedEvent;
 use crate::sharing::initial_scenario::parse;
 
@@ -27,8 +23,7 @@ pub(super) struct Editor {
     /// With the lines of the file.
     pauses: Memo<Vec<Pause>>,
     marks: Memo<Marks>,
-    /// `None` while it downloads.
-    widget: RwSignal<Option<Result<CodeMirror, ()>>, LocalStorage>,
+    widget: Widget,
 }
 
 impl Listener for Editor {
@@ -92,14 +87,10 @@ impl Editor {
             let pauses = pauses.read().iter().map(|it| (it.line, it.client.to_string())).collect();
             Marks { markers, pauses, selected: selected.map(in_file) }
         });
-        let (cursor_line, widget) = (RwSignal::new(1), RwSignal::new_local(None));
+        let (cursor_line, widget) = (RwSignal::new(1), Widget::new());
         let editor = Self { sandbox, chosen, part, cursor_line, pauses, marks, widget };
         editor.follow_state();
         editor
-    }
-
-    fn with_widget(self, act: impl FnOnce(&CodeMirror)) {
-        self.widget.try_with(|widget| widget.iter().flatten().next().map(act));
     }
 
     /// One effect, because errors and marks must follow the text that they are about.
@@ -109,7 +100,7 @@ impl Editor {
         let mistakes = Memo::new(move |_| {
             let own =
                 sandbox.mistakes.get().into_iter().filter(|(part, _)| *part == self.part.get());
-            Vec::from_iter(own.map(|(_, it)| Mistake { message: plain(&it.message), ..it }))
+            Vec::from_iter(own.map(|(_, it)| it))
         });
         Effect::new(move |_| {
             let part = self.part.get();
@@ -117,7 +108,7 @@ impl Editor {
                 Part::File => ("Model or script", sandbox.is_model.get()),
                 Part::Run => ("Steps of the run", false),
             };
-            self.with_widget(|widget| {
+            self.widget.with(|widget| {
                 widget.show(sandbox.n_opened.get(), tab, &text.read(), is_model);
                 if sandbox.is_settled.get() {
                     widget.underline(&mistakes.read());
@@ -127,14 +118,14 @@ impl Editor {
         });
         let selected = Memo::new(move |_| self.marks.read().selected);
         Effect::new(move |_| {
-            selected.get().inspect(|line| self.with_widget(|it| it.reveal(*line)))
+            selected.get().inspect(|line| self.widget.with(|it| it.reveal(*line)))
         });
     }
 
     /// Opens a tab, and puts the cursor after `n_before` characters of a line.
     pub(super) fn go_to(self, part: Part, line: usize, n_before: usize) {
         self.chosen.set(part);
-        after_paint(move || untrack(|| self.with_widget(|widget| widget.go_to(line, n_before))));
+        after_paint(move || untrack(|| self.widget.with(|widget| widget.go_to(line, n_before))));
     }
 
     fn pause(self, Pause { client, step_line, .. }: Pause) {
@@ -156,34 +147,13 @@ impl Editor {
     }
 
     pub(super) fn view(self) -> AnyView {
-        let (sandbox, parent) = (self.sandbox, NodeRef::<Div>::new());
-        let load = move || {
-            let Some(parent) = parent.get() else { return };
-            self.widget.set(None);
-            spawn_local(async move {
-                self.widget.try_set(Some(CodeMirror::create(&parent, self).await.ok_or(())));
-            });
-        };
-        Effect::new(move |_| load());
-        let status = move || {
-            match *self.widget.read() {
-            Some(Ok(_)) => ().into_any(),
-            None => view! { <p class="chunk-status" aria-busy="true">"Loading…"</p> }.into_any(),
-            Some(Err(())) => view! {
-                <p class="chunk-status" role="alert" data-testid="chunk-failed">
-                    "The editor failed to load. Check your connection. "
-                    <button class="button small" type="button" on:click=move |_| untrack(load)>"Try again"</button>
-                </p>
-            }
-            .into_any(),
-        }
-        };
+        let sandbox = self.sandbox;
         // The search's run is about to be replaced, so an edit would start from an older text's steps.
         let is_outdated = move || {
             self.part.get() == Part::Run && sandbox.shows_found.get() && sandbox.is_stale.get()
         };
         view! {
-            <div class="editor" inert=is_outdated>{status} <div translate="no" node_ref=parent></div></div>
+            <div class="editor" inert=is_outdated>{self.widget.view(self)}</div>
             {self.status_line()}
             {fault_boxes::view(sandbox)}
         }

@@ -62,10 +62,17 @@ pub(super) fn scene(sandbox: SandboxState) -> Memo<Scene<Press>> {
 
 fn advice(sandbox: SandboxState, is_at_end: Memo<bool>) -> RwSignal<Option<Advice>> {
     let (session, found) = (sandbox.session, RwSignal::new(None));
+    // It outlasts the error's notice, which the user can dismiss.
+    let has_stopped = Memo::new(move |had: Option<&bool>| {
+        let has_failed = matches!(*session.lab_error.read(), Some(LabError::Failed(_)));
+        !session.is_busy() && (has_failed || had == Some(&true))
+    });
     // The replays would hold up the run itself and its progress, or repeat a run that was canceled.
     let is_due = Memo::new(move |_| {
-        let has_stopped = matches!(*session.lab_error.read(), Some(LabError::Failed(_)));
-        !session.is_busy() && !has_stopped && is_at_end.get() && sandbox.subject.read().is_none()
+        !has_stopped.get()
+            && !session.is_busy()
+            && is_at_end.get()
+            && sandbox.subject.read().is_none()
     });
     let script = Memo::new(move |_| sandbox.run.read().script.clone());
     Effect::new(move |search: Option<Option<AbortHandle>>| {

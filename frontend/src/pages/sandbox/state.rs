@@ -17,9 +17,9 @@ use script::Mistake;
 use wasm_bindgen_futures::spawn_local;
 
 use super::runtime::RuntimeChoice;
-use super::search;
 use crate::browser::documents::{OpenDocument, confirm_unload, library};
 use crate::browser::storage::{sandbox_tab, upgrade};
+use crate::client::search;
 use crate::components::share_dialog::SharedScenario;
 use crate::session::Session;
 use crate::sharing::initial_scenario::{InitialScenario, parse, save_in_url};

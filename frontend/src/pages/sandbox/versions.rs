@@ -12,9 +12,10 @@ use frontend_core::workbench::findings::{Answer, Subject};
 use frontend_core::workbench::{printout, verdict};
 use leptos::prelude::*;
 
-use super::{SandboxState, search};
+use super::SandboxState;
 use crate::browser::clock::format_date;
 use crate::browser::documents::library;
+use crate::client::search;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 use crate::components::keys::Dialog;

@@ -37,7 +37,7 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         Press::Run if session.awaits_manual_delivery(session.step.get()) => {
             (label, "releases the held message and plays this step")
         }
-        Press::Run | Press::ShowAttack => (label, "plays this step"),
+        Press::Run => (label, "plays this step"),
         Press::Continue | Press::Stop if is_scenario => return open(usize::MAX),
         Press::Continue if room.has_other_stops() => {
             return ("Continue", Advance::NextStop.effect(connection));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Cue, Growth};
+use super::{Cue, Growth, Move};
 use crate::compiler::Compiled;
 
 /// What a page asks its Web Worker to search.
@@ -14,6 +14,8 @@ pub struct Request {
     pub variant: String,
     /// Its models, because the Web Worker has no compiler.
     pub models: Vec<Compiled>,
+    /// The moves that every run starts with.
+    pub opening: Vec<Move>,
     /// The run that broke an earlier version, which a result without a failure repeats.
     pub cues: Vec<Cue>,
 }

@@ -5,7 +5,7 @@
 
 mod board;
 mod result;
-pub(super) mod terms;
+mod terms;
 #[cfg(test)]
 mod tests;
 
@@ -17,20 +17,18 @@ use super::{Choice, Lab, Standing};
 use crate::engine::job::Place;
 use crate::engine::job::controller::{Action, TTL_MS, outlasting_ms, wait};
 use result::Facts;
-pub(super) use result::{ATOMIC, FENCED, OTHER_VICTIM, RECOGNIZED};
 use terms::{Delay, Losses, Terms};
 
-pub(super) const A: usize = 0;
-pub(super) const B: usize = 1;
+const A: usize = 0;
+const B: usize = 1;
 const NAMES: [&str; 2] = ["A", "B"];
 const THREE_DAYS_MS: u64 = 3 * 24 * 3_600_000;
-/// The time after which a watchdog renews its lease.
-const RENEWAL_MS: u64 = TTL_MS / 3;
 /// More than the rest of a failed attempt and a whole retry.
 const RETRY_STEPS_MAX: usize = 10;
 
 pub(super) struct JobGame {
-    goal: Goal,
+    /// The ID of its step.
+    id: String,
     terms: Terms,
     clients: [Client; 2],
     /// Each request so far, in order.
@@ -40,7 +38,6 @@ pub(super) struct JobGame {
     /// The call whose request or response the learner has dropped.
     lost: Option<String>,
     has_waited: bool,
-    has_renewed: bool,
     facts: Facts,
 }
 
@@ -65,21 +62,15 @@ impl JobGame {
         let call = Some(goal.job.first()?.clone());
         let client = Client { call, is_working: false, is_paused: false };
         Some(Self {
-            goal: goal.clone(),
+            id: goal.id.clone(),
             terms: Terms::of(&goal.id)?,
             clients: [client.clone(), client],
             sent: Vec::new(),
             latest: None,
             lost: None,
             has_waited: false,
-            has_renewed: false,
             facts: Facts::default(),
         })
-    }
-
-    /// Whether the function has a call with this name.
-    pub(super) fn calls(&self, name: &str) -> bool {
-        self.goal.job.iter().any(|call| call == name)
     }
 
     fn next_call(&self, client: usize) -> Option<&str> {
@@ -97,8 +88,8 @@ impl JobGame {
     }
 
     /// Whether A is in the middle of its job, and its lease has had no time to expire.
-    pub(super) fn is_held_by_a(&self) -> bool {
-        self.calls("acquire") && self.clients[A].is_working && !self.has_waited
+    fn is_held_by_a(&self) -> bool {
+        self.clients[A].is_working && !self.has_waited
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
@@ -108,10 +99,6 @@ impl JobGame {
         match *choice {
             Choice::Run(client) => self.run(client, lab).await,
             Choice::Expire => self.delay(lab).await,
-            Choice::Alarm => {
-                self.has_renewed = true;
-                lab.run(&wait(RENEWAL_MS)).await.map(drop)
-            }
             _ => {
                 let is_reply = *choice == Choice::LoseReply;
                 let action = if is_reply { Action::LoseResponse } else { Action::LoseRequest };
@@ -124,7 +111,7 @@ impl JobGame {
     /// The commands by which the steps that the goal replaces give the clients their arguments.
     fn scripted_calls(&self, lab: &impl Lab) -> Vec<String> {
         let (script, variant) = lab.script();
-        let steps = script.steps_of(variant).filter(|step| step.id == self.goal.id);
+        let steps = script.steps_of(variant).filter(|step| step.id == self.id);
         let commands = steps.flat_map(|step| &step.lines).map(|line| &line.command);
         let begins = commands.filter(|it| matches!(it, Command::Job(_, JobCommand::Begin(_))));
         begins.map(Command::to_string).collect()
@@ -151,23 +138,15 @@ impl JobGame {
         Ok(())
     }
 
-    /// The learner steps from request to request. So a client first ends any sleep, and it looks at its
-    /// clock as soon as the response has come.
     async fn send(
         &mut self,
         client: usize,
         action: Action,
         lab: &mut impl Lab,
     ) -> Result<(), String> {
-        while self.next_call(client) == Some("sleep") {
-            self.act(client, Action::Step, lab).await?;
-        }
         let call = self.next_call(client).unwrap_or_default().to_owned();
         let response = self.act(client, action, lab).await?;
         self.sent.push(Sent { client, call, response });
-        while self.next_call(client) == Some("clock") {
-            self.act(client, Action::Step, lab).await?;
-        }
         Ok(())
     }
 
@@ -190,11 +169,9 @@ impl JobGame {
     }
 
     async fn delay(&mut self, lab: &mut impl Lab) -> Result<(), String> {
-        let (script, variant) = lab.script();
-        let ttl_ms = script.code(variant).map_or(0, |code| code.longest_ttl_ms());
         let (paused, ms) = match self.terms.delay {
             Delay::Days => ([A, B].map(|it| self.clients[it].is_working), THREE_DAYS_MS),
-            Delay::Pause | Delay::None => ([true, false], outlasting_ms(ttl_ms.max(TTL_MS))),
+            Delay::Pause | Delay::None => ([true, false], outlasting_ms(TTL_MS)),
         };
         for client in [A, B].into_iter().filter(|it| paused[*it]) {
             self.clients[client].is_paused = true;

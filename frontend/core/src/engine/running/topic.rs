@@ -42,9 +42,8 @@ impl Topic {
     pub fn description(self) -> &'static str {
         match self {
             Self::Lease => {
-                "Two clients update one balance, each under a lease: a lock that expires after its \
-                 TTL, as in Redis. In a live run, the lock service and the ledger are Cloudflare \
-                 Durable Objects."
+                "Two clients update one balance, each under a lease: a lock with a TTL, as in Redis. \
+                 Break it on Cloudflare Durable Objects, or select Edit to check your own code."
             }
             Self::Fencing => {
                 "Each lease now has a higher number, its fencing token. The ledger rejects a token \

@@ -9,7 +9,6 @@
 //! - A live lab is created only after the user acts, and at most twice for one action.
 //! - No scripted step runs in a lab that an experiment has changed.
 
-mod attack;
 mod lab;
 mod messages;
 mod navigation;
@@ -21,7 +20,6 @@ pub mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::engine::goal::attack::{Attack, Input as AttackInput};
 use crate::engine::recovery::{Failure, Recovery};
 pub use messages::{Action, Effect, Input, Intent, Load, Move, Problem};
 use play::Play;
@@ -163,8 +161,6 @@ pub struct Machine {
     pub failed_repairs: Vec<usize>,
     /// The wrong repair whose run is on screen.
     pub shown_repair: Option<usize>,
-    /// The attack on the repair that is on screen, if that repair has one.
-    attack: Attack,
     play: Play,
 }
 
@@ -194,7 +190,6 @@ impl Machine {
             is_asked_again: false,
             failed_repairs: Vec::new(),
             shown_repair: None,
-            attack: Attack::FINISHED,
             play: Play::default(),
         }
     }
@@ -239,11 +234,8 @@ impl Machine {
             Input::AskAgain => self.ask_again(turn),
             Input::Answer(option) => self.answer(option, turn),
             Input::ShowRepair(option) => self.show_repair(option),
-            Input::Attack(input) => self.attack.handle(input),
-            Input::RestoreAttack(id, moves) => self.restore_attack(&id, moves),
             Input::Play(choice) => self.queue_move(choice, turn),
             Input::Played(standing) => self.judge_play(standing),
-            Input::UndoMove if self.attack().is_some() => self.attack.handle(AttackInput::Undo),
             Input::UndoMove => self.undo_move(turn),
             Input::RestoreMoves(moves) => self.restore_moves(moves, turn),
             Input::PlayAgain => self.play_again(turn),

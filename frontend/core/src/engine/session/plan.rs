@@ -24,8 +24,8 @@ pub struct Plan {
     pub goals: Arc<[Goal]>,
     /// The option that works, for each question that asks for a repair.
     pub(super) repairs: BTreeMap<String, usize>,
-    /// The IDs of the repairs that the learner attacks.
-    pub(super) attacks: Vec<String>,
+    /// The IDs of the questions whose repair the learner writes.
+    pub(super) editors: Vec<String>,
     /// The steps that the learner skips, each with the closest one that the script still has.
     pub skipped: Vec<(Skipped, String)>,
 }
@@ -38,7 +38,7 @@ impl Plan {
             lesson: None,
             goals: Arc::default(),
             repairs: BTreeMap::new(),
-            attacks: Vec::new(),
+            editors: Vec::new(),
             skipped: Vec::new(),
         }
     }
@@ -52,21 +52,16 @@ impl Plan {
             outline: Outline::of(lesson, &script),
             lesson: Some(lesson.entry.slug.clone()),
             repairs: repairs.collect(),
+            editors: lesson.editors.iter().map(|it| it.question.clone()).collect(),
             ..Self::of_scenario(script)
         }
-    }
-
-    /// Lets a learner attack the repair that they choose.
-    pub fn with_attacks(self, lesson: &Lesson) -> Self {
-        let attacks = lesson.attempts.iter().flat_map(|it| &it.attacks);
-        Self { attacks: attacks.map(|it| it.id.clone()).collect(), ..self }
     }
 
     /// The plan of a lesson in which each goal is one step. Changes `lesson` to match.
     pub fn with_goals(mut script: Script, lesson: &mut Lesson) -> Self {
         let watched = Self::of_scenario(script.clone());
         adapt_for_learner(&mut script, lesson);
-        let plan = Self::of_lesson(script, lesson).with_attacks(lesson);
+        let plan = Self::of_lesson(script, lesson);
         let closest = |skipped: &Skipped| {
             let [before, mut after] = [&watched, &plan].map(|it| it.step_ids(&skipped.variant));
             let mut later = before.into_iter().skip_while(|id| *id != skipped.step);

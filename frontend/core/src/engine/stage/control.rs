@@ -73,8 +73,6 @@ pub enum Place {
     Details,
     /// After the report's prompt.
     Prompt,
-    /// The menu that follows the prompt's controls.
-    OtherFixes,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,6 +9,8 @@ pub struct Listing {
     pub title: String,
     pub lines: Vec<Line>,
     pub footnote: String,
+    /// Opens the code in the sandbox's editor.
+    pub edit_url: Option<String>,
     /// Whether the scene is about this listing. The others are one click away.
     pub is_open: bool,
     /// Whether a projector omits it when a diagram leaves no room for every listing.
@@ -67,6 +69,7 @@ impl Listing {
             title: title.into(),
             lines,
             footnote: String::new(),
+            edit_url: None,
             is_open: true,
             is_optional: false,
             has_failed: false,

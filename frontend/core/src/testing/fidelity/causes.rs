@@ -12,7 +12,7 @@ use script::sim_driver::block_on;
 use script::{ClientCommand, Command, Line, ObjectCommand, Script, parse_command};
 
 use super::exemptions::{self, assert_exempt};
-use super::plays::{ATTACKS, GOALS, Play, PlayedGoal};
+use super::plays::{GOALS, Play, PlayedGoal};
 use super::recorder::Recorder;
 use super::run::{Story, attempts, is_rule};
 use crate::engine::goal::{Lab, LessonLab, Standing};
@@ -110,7 +110,7 @@ fn wins(goal: &PlayedGoal, play: &Play, faults: &mut Faults) -> bool {
 #[test]
 fn no_goal_is_won_without_its_faults() {
     let mut found = Vec::new();
-    for goal in GOALS.iter().chain(&*ATTACKS) {
+    for goal in GOALS.iter() {
         for play in goal.plays.iter().filter(|play| play.board.standing == Standing::Won) {
             let mut faults = Faults::default();
             assert!(wins(goal, play, &mut faults));
@@ -122,7 +122,7 @@ fn no_goal_is_won_without_its_faults() {
             }
         }
     }
-    assert_exempt(found, &[exemptions::GOALS, exemptions::ATTACKS].concat());
+    assert_exempt(found, exemptions::GOALS);
 }
 
 /// Reports a run that has no fault, or that `ends_alike` without one of them.

@@ -128,8 +128,7 @@ impl Conditions {
     }
 }
 
-/// Reports each scripted right answer whose conditions no wrong answer has. An attack needs no such
-/// check, because a search plays every order of its moves.
+/// Reports each scripted right answer whose conditions no wrong answer has.
 fn favored_answers(attempts: &[Story]) -> Vec<String> {
     let steps = COURSE.lessons.iter().flat_map(|lesson| &lesson.steps);
     let mut found = Vec::new();

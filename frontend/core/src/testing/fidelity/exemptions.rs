@@ -27,9 +27,6 @@ pub(super) const GOALS: &[Exemption] = &[
     (&["phase-two:", "reach-majority:"], "The goal is to finish despite the faults."),
 ];
 
-pub(super) const ATTACKS: &[Exemption] =
-    &[(&["lock-free-2:"], "Without a lock, the order of the requests is enough.")];
-
 pub(super) const ATTEMPTS: &[Exemption] = &[
     (
         &[
@@ -40,8 +37,9 @@ pub(super) const ATTEMPTS: &[Exemption] = &[
         ],
         "It blames a balance, an order of requests or a new ID.",
     ),
+    (&["lock-free-2:"], "Without a lock, the order of the requests is enough."),
     (
-        &["blocking-3:", "elapsed-3:", "half-transfer-4:", "swap:"],
+        &["blocking-3:", "elapsed-3:", "half-transfer-4:", "lock-free-3:", "swap:"],
         "The repair works, so its point is that the fault changes nothing.",
     ),
 ];

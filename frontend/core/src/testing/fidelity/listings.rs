@@ -11,7 +11,7 @@ use protocol::trace::TraceKind;
 use serde_json::{Value, json};
 
 use super::exemptions::{self, assert_exempt};
-use super::plays::{ATTACKS, GOALS};
+use super::plays::GOALS;
 use super::run::{Run, Story, attempts, lessons};
 use crate::engine::job::is_model_of;
 
@@ -60,7 +60,7 @@ fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
     let stories = lessons().chain(attempts());
     let mut all: Vec<_> =
         stories.map(|it| transcript(&it.name(), &it.run_to_end(), None)).collect();
-    for goal in GOALS.iter().chain(&*ATTACKS).filter(|goal| !goal.step().listings.is_empty()) {
+    for goal in GOALS.iter().filter(|goal| !goal.step().listings.is_empty()) {
         let runs = goal.plays.iter().map(|play| goal.replay(play));
         all.extend(runs.map(|run| transcript(&goal.story.name(), &run, Some(goal.step()))));
     }

@@ -6,10 +6,9 @@ use lessons::lesson::{Goal, StepFocus};
 use protocol::ids::ObjectKind;
 use script::sim_driver::block_on;
 
-use super::run::{Run, Story, repairs};
+use super::run::{Run, Story};
 use crate::engine::goal::tests::cases::Case;
-use crate::engine::goal::{Board, Choice, Game, Lab as _, Standing};
-use crate::engine::job::controller;
+use crate::engine::goal::{Board, Choice, Game, Standing};
 use crate::engine::session::plan::Plan;
 use crate::testing::test_logs::{COURSE, random};
 
@@ -24,27 +23,12 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
             let mut played = PlayedGoal { goal, story, plays: Vec::new() };
             played.plays = match Case::of(&played.goal.id).is_endless {
                 true => played.walk(),
-                false => played.enumerate(|_, _| false),
+                false => played.enumerate(),
             };
             all.push(played);
         }
     }
     all
-});
-
-/// Every order of every attack's moves, apart from requests for a held lock, which change nothing.
-/// A job with a provider has too many orders, so it gets random walks, and the search judges it.
-pub(crate) static ATTACKS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
-    let search = |story: Story| {
-        let goal = story.lesson.attack(&story.variant)?.clone();
-        let played = PlayedGoal { goal, story, plays: Vec::new() };
-        let plays = match played.has_provider() {
-            true => played.walk(),
-            false => played.enumerate(Game::is_blocked),
-        };
-        Some(PlayedGoal { plays, ..played })
-    };
-    repairs().filter_map(search).collect()
 });
 
 pub(crate) struct PlayedGoal {
@@ -97,25 +81,8 @@ impl PlayedGoal {
         run
     }
 
-    /// Repeats a play, and then lets every call finish, with its retries.
-    pub(crate) fn finish(&self, play: &Play) -> Run<'_> {
-        let (mut run, mut game) = self.begin();
-        for choice in &play.moves {
-            block_on(game.play(choice, &mut run.lab())).unwrap();
-        }
-        // A may still be paused before its release.
-        _ = block_on(run.lab().run("resume A"));
-        let interpreters = self.story.script.interpreters(&self.story.variant);
-        for interpreter in interpreters.iter().cycle().take(40) {
-            block_on(run.lab().run(&controller::step(interpreter.client.as_str()))).unwrap();
-        }
-        let has_job = |name| interpreters.iter().any(|it| it.client == name);
-        assert!(run.runner.clients().all(|it| it.job().has_ended() || !has_job(it.name())));
-        run
-    }
-
-    /// Plays to the end. `choose` gets the game, the earlier moves and the possible ones.
-    fn play(&self, mut choose: impl FnMut(&Game, &[Choice], Vec<Choice>) -> Choice) -> Play {
+    /// Plays to the end. `choose` gets the earlier moves and the possible ones.
+    fn play(&self, mut choose: impl FnMut(&[Choice], Vec<Choice>) -> Choice) -> Play {
         let ((mut run, mut game), mut moves, mut futile) = (self.begin(), Vec::new(), None);
         let mut captions = Vec::new();
         while game.board().standing == Standing::Open {
@@ -127,7 +94,7 @@ impl PlayedGoal {
             // A client could ask for a held lock forever.
             choices.retain(|choice| Some(choice) != futile.as_ref());
             assert!(!choices.is_empty() && moves.len() < 200, "stuck: {place}");
-            let choice = choose(&game, &moves, choices);
+            let choice = choose(&moves, choices);
             block_on(game.play(&choice, &mut run.lab())).expect(&place);
             let after = game.board();
             futile = (after.controls == before.controls && after.held == before.held)
@@ -139,16 +106,14 @@ impl PlayedGoal {
 
     fn walk(&self) -> Vec<Play> {
         let next = random(1);
-        let walk =
-            |_| self.play(|_, _, mut choices| choices.remove(next() as usize % choices.len()));
+        let walk = |_| self.play(|_, mut choices| choices.remove(next() as usize % choices.len()));
         (0..N_WALKS).map(walk).collect()
     }
 
-    fn enumerate(&self, is_pruned: fn(&Game, &Choice) -> bool) -> Vec<Play> {
+    fn enumerate(&self) -> Vec<Play> {
         let (mut plays, mut openings) = (Vec::new(), vec![Vec::new()]);
         while let Some(opening) = openings.pop() {
-            plays.push(self.play(|game, moves, mut choices| {
-                choices.retain(|choice| !is_pruned(game, choice));
+            plays.push(self.play(|moves, mut choices| {
                 opening.get(moves.len()).cloned().unwrap_or_else(|| {
                     openings.extend(choices.drain(1..).map(|other| [moves, &[other]].concat()));
                     choices.remove(0)

@@ -68,11 +68,6 @@ pub(super) fn lessons() -> impl Iterator<Item = Story> {
 
 /// The scripted repairs and what-ifs.
 pub(super) fn attempts() -> impl Iterator<Item = Story> {
-    repairs().filter(|story| story.lesson.attack(&story.variant).is_none())
-}
-
-/// Those, and the repairs that a learner attacks.
-pub(super) fn repairs() -> impl Iterator<Item = Story> {
     COURSE.lessons.clone().into_iter().flat_map(|mut lesson| {
         let Some(attempts) = lesson.attempts.clone() else { return Vec::new() };
         lesson.focus.clone_from(&attempts.steps);

@@ -4,15 +4,14 @@ use std::sync::Arc;
 
 use frontend_core::stops::without_subtitle;
 use leptos::prelude::*;
-use lessons::catalog::PATH_START;
 use lessons::lesson::Lesson;
 
 use super::{is_attendee, selectable_variants};
 use crate::browser::storage;
 use crate::chunks::lazy_view;
-use crate::client::lesson::step_url;
 use crate::pages::lesson::code::Code;
 use crate::pages::lesson::paper;
+use crate::pages::lesson::shortcut::Shortcut;
 use crate::room::context::InRoom;
 use crate::session::Session;
 
@@ -34,10 +33,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
         Some(_) => (None, without_subtitle(&entry.title)),
         None => (Some(entry.place()), entry.title.as_str()),
     };
-    let shortcut = (place.is_some() && entry.slug == PATH_START).then(|| {
-        let url = step_url(PATH_START, session.script().default_variant(), "repair");
-        view! { <p class="small">"Already lost it on the home page? " <a href=url>"Go straight to the fix"</a> "."</p> }
-    });
+    let shortcut = Shortcut::of(session, lesson).map(Shortcut::view);
     view! {
         <div class="introduction">
             {place.map(|place| view! { <p class="eyebrow">{place}</p> })}

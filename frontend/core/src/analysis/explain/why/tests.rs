@@ -3,7 +3,6 @@ use script::parse;
 use test_support::sweep;
 
 use super::*;
-use crate::engine::goal::attack::{Attack, Run};
 use crate::playback::Tone;
 use crate::testing::test_logs::{
     COURSE, node, play, scripted_lessons, shortest_win, shortest_wins,
@@ -130,9 +129,12 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
 
 #[test]
 fn damage_that_only_a_label_names_is_explained_from_the_log() {
-    for (variant, cause) in
-        [("half-transfer-1", "are separate requests"), ("half-transfer-2", "took effect, but")]
-    {
+    for (variant, cause) in [
+        ("half-transfer-1", "are separate requests"),
+        ("half-transfer-2", "took effect, but"),
+        ("double-refund-1", "had no effect"),
+        ("double-refund-2", "instead of key"),
+    ] {
         let mut attempts = COURSE.lessons.iter().filter_map(|lesson| lesson.attempts.as_ref());
         let found = attempts.find_map(|it| {
             Some((&it.script, it.steps.iter().find(|step| step.variant == variant)?))
@@ -142,12 +144,6 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
         let mut snapshot = log.snapshot_at(log.len());
         snapshot.emphasis.show_scripted_damage(step);
         assert!(answer(&log, &snapshot).sentence.contains(cause), "{variant}");
-    }
-    for (id, cause) in [("double-refund-1", "had no effect"), ("double-refund-2", "instead of key")]
-    {
-        let run =
-            COURSE.lessons.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
-        assert!(answer(&run.preview.log, &run.preview.snapshot).sentence.contains(cause), "{id}");
     }
     let (view, log) = shortest_win("charge-twice");
     let mut snapshot = log.snapshot_at(log.len());

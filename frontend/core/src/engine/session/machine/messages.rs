@@ -3,7 +3,7 @@
 use script::Script;
 
 use super::Runtime;
-use crate::engine::goal::{Choice, Standing, attack};
+use crate::engine::goal::{Choice, Standing};
 use crate::engine::recovery::Failure;
 use crate::engine::session::plan::Plan;
 use crate::engine::session::record::{Position, Record};
@@ -38,9 +38,6 @@ pub enum Input {
     Answer(usize),
     /// Shows the run of this wrong repair, or the lab again.
     ShowRepair(Option<usize>),
-    Attack(attack::Input),
-    /// Continues the attack with this ID, after the moves that this tab made before a reload.
-    RestoreAttack(String, Vec<Choice>),
     /// Makes a move toward the open goal.
     Play(Choice),
     /// The running move has led to this standing. `None` if it was no longer possible.

@@ -30,6 +30,12 @@ impl Machine {
         self.play.moves.split_at(self.play.n_done)
     }
 
+    /// The ID of the goal that is being played, and the moves to repeat after a reload.
+    pub fn unfinished_play(&self) -> Option<(String, Vec<Choice>)> {
+        let (goal, moves) = (self.plan.goal(self.variant(), self.step())?, self.moves().0);
+        (!moves.is_empty()).then(|| (goal.id.clone(), moves.to_vec()))
+    }
+
     /// Whether a move has started, and none has won.
     pub fn is_mid_goal(&self) -> bool {
         self.play.n_done > 0 || self.phase == Phase::Moving && self.has_queued_move()

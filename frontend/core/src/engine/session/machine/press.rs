@@ -6,7 +6,6 @@
 use super::{
     Autoplay, CursorState, Demand, Effect, Halt, Intent, LogState, Machine, Move, Phase, Turn,
 };
-use crate::engine::goal::attack;
 use crate::engine::session::record::NO_GUESS;
 
 /// The effect of pressing Next.
@@ -22,8 +21,6 @@ pub enum Press {
     Open(usize),
     /// Run the open step as scripted.
     Run,
-    /// Play the scripted attack on the chosen repair, or skip to its end.
-    ShowAttack,
     /// Scroll the unanswered question into view.
     Ask,
     /// Answer the visible question.
@@ -45,9 +42,6 @@ impl Machine {
         if step > n_steps {
             let is_last = step >= self.plan.last_page(self.variant());
             return if is_last { Press::Continue } else { Press::Show(step + 1) };
-        }
-        if self.attack().is_some_and(|(_, attack)| !attack.is_decided) {
-            return Press::ShowAttack;
         }
         if step >= n_reached {
             if self.demand == Demand::Step {
@@ -90,7 +84,6 @@ impl Machine {
         let press = self.next_press(turn.log, turn.cursor);
         match press {
             Press::Ask | Press::Continue | Press::Stop => return,
-            Press::ShowAttack => return self.attack.handle(attack::Input::Show),
             Press::Retry => return self.retry(turn),
             Press::Answer => return self.answer(NO_GUESS, turn),
             Press::Restore(_) => {
@@ -147,12 +140,7 @@ impl Machine {
         }
         match self.next_press(turn.log, turn.cursor) {
             // These need the learner's input.
-            Press::Continue
-            | Press::Ask
-            | Press::Answer
-            | Press::ShowAttack
-            | Press::Retry
-            | Press::Stop => {
+            Press::Continue | Press::Ask | Press::Answer | Press::Retry | Press::Stop => {
                 self.autoplay = Autoplay::Off;
             }
             _ if turn.cursor == CursorState::Stopped => {

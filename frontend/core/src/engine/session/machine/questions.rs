@@ -3,7 +3,6 @@
 //! Invariant: a wrong repair leaves its question open, but only the first choice is recorded.
 
 use super::{Effect, Intent, LogState, Machine, Move, Role, Turn};
-use crate::engine::goal::attack::{Attack, Moves};
 use crate::engine::session::record::NO_GUESS;
 
 impl Machine {
@@ -45,6 +44,16 @@ impl Machine {
         self.plan.repairs.get(&self.plan.prediction(self.variant(), self.step())?.id).copied()
     }
 
+    /// Whether the open step has a repair that the learner writes.
+    pub fn has_editor(&self) -> bool {
+        let question = self.plan.prediction(self.variant(), self.step());
+        self.role == Role::Learner && question.is_some_and(|it| self.plan.editors.contains(&it.id))
+    }
+
+    pub(super) fn show_repair(&mut self, option: Option<usize>) {
+        self.shown_repair = option.filter(|_| option != self.working_repair());
+    }
+
     /// A room moves on after its vote.
     fn must_choose_again(&self, question: &str, option: usize) -> bool {
         self.role == Role::Learner && self.plan.is_wrong_repair(question, option)
@@ -77,11 +86,6 @@ impl Machine {
             self.record_answer(question, option, turn);
         }
         self.shown_repair = has_failed.then_some(option);
-        self.attack = Attack::new(if option == NO_GUESS {
-            Moves::Scripted(1)
-        } else {
-            Moves::Own(Vec::new())
-        });
         if has_failed {
             return self.failed_repairs.push(option);
         }

@@ -2,7 +2,7 @@
 
 use super::world::{MISSING, WINNING};
 use super::*;
-use crate::engine::goal::{Choice, attack};
+use crate::engine::goal::Choice;
 use crate::engine::session::saved;
 use crate::testing::test_logs::played_lessons;
 
@@ -75,19 +75,12 @@ fn a_wrong_repair_is_scored_and_leaves_its_question_open() {
     let mut world = at_goal();
     (0..2).for_each(|_| world.advance(0));
     send(&mut world, Input::Answer(1));
-    assert_eq!(world.press(), Press::ShowAttack);
-    send(&mut world, Input::Attack(attack::Input::Decide));
     assert_eq!((world.press(), world.machine().shown_repair), (Press::Ask, Some(1)));
     world.reload();
     world.settle();
     assert_eq!(world.send(Input::Answer(0)), []);
     assert_eq!(world.machine().failed_repairs, [1, 0]);
     send(&mut world, Input::Answer(3));
-    // Next starts the scripted attack, and then skips to its end.
-    for _ in 0..2 {
-        assert_eq!(world.press(), Press::ShowAttack);
-        assert_eq!(world.send(Input::Next), []);
-    }
     assert_eq!((world.press(), world.machine().shown_repair), (Press::Show(4), None));
     assert_eq!(world.machine().answer_at(3), Some(1));
     // The lab's own playback is out of sight, so there is nothing to skip.

@@ -5,7 +5,7 @@ use test_support::sweep;
 use super::super::*;
 use super::lesson_plans;
 use super::world::{Ending, MISSING, WINNING, World};
-use crate::engine::goal::{Choice, attack};
+use crate::engine::goal::Choice;
 use crate::engine::session::outline::Page;
 use crate::testing::test_logs::{played_lessons, random};
 
@@ -35,9 +35,6 @@ fn user_input(world: &World, next: &impl Fn() -> u64) -> Input {
         (12..15, _) if is_at_goal => Input::Play(MISSING),
         (15..18, _) if is_at_goal => Input::PlayAgain,
         (18..22, _) if is_at_goal => Input::UndoMove,
-        (0..6, Press::ShowAttack) => Input::Attack(attack::Input::Play(Choice::Expire)),
-        (6..8, Press::ShowAttack) => Input::Attack(attack::Input::Restart(None)),
-        (8..12, Press::ShowAttack) => Input::Attack(attack::Input::Decide),
         (40, _) => Input::Play(WINNING),
         (41, _) => Input::PlayAgain,
         (42, _) => Input::ShowRepair(None),
@@ -94,12 +91,7 @@ fn make_other_move(world: &mut World, memory: &mut Memory, kind: u64) {
     let mut expected = world.machine().record.position.clone();
     match kind {
         0 | 1 => {
-            let saved = world.machine().attack().and(world.machine().unfinished_play());
             world.reload();
-            if let Some((id, moves)) = saved.clone() {
-                world.send(Input::RestoreAttack(id, moves));
-                assert!(world.tabs.len() > 1 || world.machine().unfinished_play() == saved);
-            }
             // Two tabs share one saved position.
             if world.tabs.len() > 1 {
                 expected = world.machine().record.position.clone();

@@ -4,7 +4,7 @@ use frontend_core::workbench::findings::{Answer, Subject};
 use leptos::prelude::*;
 use script::search::Request;
 
-use crate::client::searcher::Searcher;
+use super::searcher::Searcher;
 
 /// A Web Worker's memory never shrinks, so one that has searched more states than this is replaced.
 const REUSED_STATES_MAX: usize = 100_000;
@@ -19,7 +19,7 @@ struct Worker {
 
 /// Searches whatever `next` names, and cancels that search when it changes. `on_answer` gets the
 /// progress and the result.
-pub(super) fn follow(
+pub(crate) fn follow(
     next: Memo<Option<Subject>>,
     request: impl Fn(&Subject) -> Request + 'static,
     on_answer: impl Fn(Subject, Answer) + Copy + 'static,

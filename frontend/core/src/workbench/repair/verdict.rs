@@ -1,0 +1,166 @@
+//! Decides whether a learner's function has won, and says why beside a run.
+
+use lessons::lesson::{Attempts, Lesson};
+use protocol::ids::Label;
+use protocol::trace::TraceKind;
+use script::search::Status;
+use script::{Mistake, parse};
+
+use super::Repair;
+use crate::analysis::explain::caption;
+use crate::documents::Files;
+use crate::engine::simulation::{Preview, START_MS, Simulation};
+use crate::engine::stage::Report;
+use crate::playback::{Playback, Tone};
+use crate::workbench::findings::{Answer, Subject};
+use crate::workbench::{gutter, printout, verdict};
+
+#[derive(Clone)]
+pub struct Verdict {
+    /// Its tone is [`Tone::Protection`] only for a win, and [`Tone::Harm`] only for a failure.
+    pub report: Report,
+    /// The run that shows the result, if there is one.
+    pub run: Option<Preview>,
+    /// That run's script, if it runs the learner's code.
+    script: Option<String>,
+}
+
+impl Verdict {
+    fn without_run(report: Report) -> Self {
+        Self { report, run: None, script: None }
+    }
+
+    /// For code that the search has yet to get.
+    pub fn pending() -> Self {
+        Self::without_run(Report::new(Tone::Plain, "Searching…", ""))
+    }
+
+    pub fn is_won(&self) -> bool {
+        self.report.tone == Tone::Protection
+    }
+
+    pub fn has_failed(&self) -> bool {
+        self.report.tone == Tone::Harm
+    }
+
+    /// Whether the search has yet to end.
+    pub fn is_pending(&self) -> bool {
+        self.report.tone == Tone::Plain
+    }
+
+    /// The line of the file that sent the request of the run's event at `index`.
+    pub fn line_of(&self, index: usize) -> Option<usize> {
+        let text = self.script.as_ref()?;
+        let line = gutter::line_of(&parse(text).ok()?, "", &self.run.as_ref()?.log, index)?;
+        Some(Files::of(text).locate(line).1)
+    }
+}
+
+impl Repair {
+    pub fn verdict_on_mistakes(&self, mistakes: &[Mistake]) -> Verdict {
+        // A syntax error can cause many more, and the editor underlines them all.
+        let first = mistakes.first().map(|Mistake { line, message, .. }| {
+            format!("Line {}: {}.", line + self.first_line() - 1, message.trim_end_matches('.'))
+        });
+        let headline = "This code can't run yet.";
+        Verdict::without_run(Report::new(Tone::Warning, headline, first.unwrap_or_default()))
+    }
+
+    /// `answer` is the search's latest for `subject`, which has `code`.
+    pub fn verdict(&self, code: &str, subject: &Subject, answer: &Answer) -> Verdict {
+        let report = verdict::beside_its_run(subject, answer);
+        let report = match answer.status() {
+            Some(Status::Holds) if let Some(verdict) = self.keeps_lease(subject) => return verdict,
+            Some(Status::Holds) => self.win(code, report),
+            Some(Status::Broken | Status::Stuck) => {
+                let html = self.option_with(code).map(|it| self.explanation(it));
+                Report { tone: Tone::Harm, html: html.unwrap_or_default(), ..report }
+            }
+            _ => report,
+        };
+        self.with_run(report, subject, answer.steps())
+    }
+
+    /// The scripted run of an option that changes a server. It is always a wrong one.
+    pub fn verdict_on_server(&self, lesson: &Lesson, option: usize) -> Option<Verdict> {
+        let (attempts, id) =
+            (lesson.attempts.as_ref()?, Attempts::variant(&self.question.id, option));
+        let step = attempts.steps.iter().find(|step| step.variant == id)?;
+        let mut simulation = Simulation::of_variant(parse(&attempts.script).ok()?, id, START_MS);
+        simulation.run_to_end().ok()?;
+        let log = simulation.playback();
+        let mut snapshot = log.snapshot_at(log.len());
+        log.stage(&mut snapshot, Some(&step.step), std::slice::from_ref(step));
+        Some(Verdict {
+            report: Report {
+                html: self.explanation(option),
+                ..Report::new(Tone::Harm, "This change to the server fails.", "")
+            },
+            run: Some(Preview { log, snapshot, caption: step.caption.clone()? }),
+            script: None,
+        })
+    }
+
+    fn explanation(&self, option: usize) -> String {
+        let option = &self.question.options[option];
+        format!("<b>{}</b> {}", option.text_html, option.explanation_html)
+    }
+
+    /// The later steps run the course's fix, so every win explains that one.
+    fn win(&self, code: &str, Report { text, details, note, .. }: Report) -> Report {
+        let right = self.right_option();
+        let (headline, lead) = match self.option_with(code) == Some(right) {
+            true => ("✓ This fix holds", ""),
+            false => ("✓ Your fix holds", "The lesson continues with its own: "),
+        };
+        let opening = match self.editor.opening.as_slice() {
+            [] => String::new(),
+            clients => format!("Every run started with a step of {}. ", clients.join(", then of ")),
+        };
+        Report {
+            html: format!("{lead}{}", self.explanation(right)),
+            note: format!("The search tried {}. {opening}{note}", self.faults()),
+            details: format!("{text} {details}"),
+            ..Report::new(Tone::Protection, headline, "")
+        }
+    }
+
+    /// A function that never releases its lease can meet every rule, because the lease expires. But every
+    /// other client then waits for the whole TTL.
+    fn keeps_lease(&self, subject: &Subject) -> Option<Verdict> {
+        let verdict = |client: &Label| {
+            let steps = format!("step alone \"{client} runs alone\"\n  {client} continue\n");
+            let text = "The rules hold, but even without a fault, the next client has to wait until that \
+                        lease expires. Release it in a `finally` block.";
+            let report =
+                Report::new(Tone::Harm, format!("{client} never releases its lease."), text);
+            let verdict = self.with_run(report, subject, &steps);
+            verdict.run.as_ref().is_some_and(|run| is_lease_held(&run.log)).then_some(verdict)
+        };
+        self.original.interpreters("").into_iter().find_map(|it| verdict(it.client))
+    }
+
+    fn with_run(&self, report: Report, subject: &Subject, steps: &str) -> Verdict {
+        let script = (!steps.is_empty()).then(|| subject.with_run(steps));
+        let mut run = script.as_ref().and_then(|text| printout::preview(text, ""));
+        if let Some(Preview { log, snapshot, caption }) = &mut run {
+            snapshot.emphasis.names.set_story(&self.step.names);
+            // The usual caption would repeat the headline.
+            *caption = match caption::cause_of_run(log, &snapshot.emphasis.names) {
+                Some(cause) if report.tone == Tone::Harm => cause,
+                _ if snapshot.emphasis.has_harm() => std::mem::take(caption),
+                _ => "No rule is broken in this run.".to_owned(),
+            };
+        }
+        Verdict { report, run, script }
+    }
+}
+
+fn is_lease_held(log: &Playback) -> bool {
+    let change = |kind: &TraceKind| match kind {
+        TraceKind::LeaseGranted { .. } => 1,
+        TraceKind::LeaseReleased { .. } | TraceKind::LeaseExpired { .. } => -1,
+        _ => 0,
+    };
+    log.events().map(|event| change(&event.kind)).sum::<i32>() > 0
+}

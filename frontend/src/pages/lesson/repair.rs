@@ -1,0 +1,44 @@
+//! A repair that the learner writes: an editor in the text's column, and its verdict on the stage.
+
+mod attempt;
+mod card;
+mod figure;
+
+use frontend_core::workbench::repair::Verdict;
+use leptos::prelude::*;
+
+use crate::chunks::lazy_view;
+use crate::compiler;
+use crate::session::Session;
+
+/// What the editor and the stage tell each other. A context of the lesson page.
+#[derive(Clone, Copy)]
+pub(super) struct Judged {
+    /// `None` until the learner has changed the function, so the step's own diagram stays until then.
+    pub(super) verdict: RwSignal<Option<Verdict>>,
+    /// The line of the file that sent the request which is selected in the diagram.
+    selected_line: RwSignal<Option<usize>>,
+}
+
+impl Judged {
+    pub(super) fn provide() -> Self {
+        let judged = Self { verdict: RwSignal::new(None), selected_line: RwSignal::new(None) };
+        provide_context(judged);
+        judged
+    }
+}
+
+pub(super) fn card(session: Session, question: String) -> AnyView {
+    let content = compiler::required(move || {
+        let question = question.clone();
+        lazy_view!(repair, |session: Session, question: String| card::view(session, &question))
+    });
+    view! { <div id=super::next::QUESTION class="repair-place" tabindex="-1">{content}</div> }
+        .into_any()
+}
+
+pub(super) fn figure() -> AnyView {
+    let content = lazy_view!(repair, || figure::view());
+    view! { <section class="figure attempt judged" id="stage" aria-label="Simulated run of the fix">{content}</section> }
+        .into_any()
+}
