@@ -164,7 +164,7 @@ test("the hour's script has every stop's time, every answer and the key diagrams
     const text = await page.getByRole("main").innerText();
     assert.match(
       text,
-      /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*The same pause, with a fence[^]*minute 57 to 60/i,
+      /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*The same pause, with a fence[^]*minute 55 to 60/i,
     );
     assert.equal(text.match(/Correct:/g).length, 7);
     assert.match(text, /Goal: Lose an update[^]*if token < highest: reject[^]*Solution, one move per press/);

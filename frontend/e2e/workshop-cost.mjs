@@ -23,10 +23,7 @@ const PAUSE_MS = 500;
 const STEP_MS = 1_500;
 /** Longer than a lab takes to report the rest of its usage. */
 const REPORT_MS = 100_000;
-const WINS = [
-  { challenge: "get-past-the-fence", moves: "a.a.expire.b.b.a.b" },
-  { challenge: "strand-a-reservation", moves: "timeout.abort-alice-2.abort-bob-2.prepare-alice.prepare-bob" },
-];
+const WIN = { challenge: "get-past-the-fence", moves: "a.a.expire.b.b.a.b" };
 
 const browser = browserForTests();
 const server = serverAt(baseURL);
@@ -68,8 +65,7 @@ async function attend(transport, code) {
     if (isNew(shown?.view)) watching.push(watch(shown.view));
     if (isNew(workshop.round)) await attendee.send({ cast: { round: workshop.round, answer: 1 } });
     if (workshop.is_revealed && isNew(`notes ${workshop.round}`)) await attendee.send("get_notes");
-    const win = WINS.find(({ challenge }) => challenge === shown?.lesson);
-    if (isNew(win)) await attendee.send({ submit_win: win });
+    if (shown?.lesson === WIN.challenge && isNew(WIN)) await attendee.send({ submit_win: WIN });
   }
   await Promise.all([...watching, transport.leave(attendee)]);
 }

@@ -152,4 +152,6 @@ pub(crate) struct Marks {
     pub(crate) pauses: Vec<(usize, String)>,
     /// The line of the request that is selected in the diagram.
     pub(crate) selected: Option<usize>,
+    /// The lines that a repair has changed.
+    pub(crate) changed: Vec<usize>,
 }

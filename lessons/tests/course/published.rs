@@ -95,9 +95,7 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
-    // The card payment has no short version.
-    let path = lessons::catalog::path::lessons().filter(|slug| *slug != "charge-a-card-once");
-    let path: Vec<_> = path.collect();
+    let path: Vec<_> = lessons::catalog::path::lessons().collect();
     let mut taught: Vec<_> = taught.collect();
     taught.dedup();
     assert_eq!(taught, [&path[..path.len() - 2], &["blast-radius"]].concat());

@@ -15,7 +15,7 @@ use super::completion::{self, Completions};
 use super::edits::import_of;
 use super::findings::{Failure, Subject};
 use crate::documents::Files;
-use crate::wording::plain;
+use crate::wording::{list, plain};
 pub use verdict::Verdict;
 
 /// What only the lesson declares.
@@ -73,6 +73,16 @@ impl Repair {
         !code.trim().is_empty() && code != self.editor.starter && self.option_with(code).is_none()
     }
 
+    /// The lines of `code` that the starter lacks, counted from 1.
+    pub fn changed_lines(&self, code: &str) -> Vec<usize> {
+        let mut unchanged = Vec::from_iter(self.editor.starter.lines().map(str::trim));
+        let is_new = |(_, line): &(usize, &str)| {
+            let twin = unchanged.iter().position(|other| *other == line.trim());
+            twin.map(|position| unchanged.remove(position)).is_none()
+        };
+        (1..).zip(code.lines()).filter(is_new).map(|(number, _)| number).collect()
+    }
+
     /// What to search for this function.
     ///
     /// # Errors
@@ -127,16 +137,17 @@ impl Repair {
         let heading = if rules.len() == 1 { "The rule" } else { "The rules" };
         format!(
             "As you type, a search attacks your function with {}. {heading}: {}.",
-            self.faults(),
-            crate::wording::list(&rules)
+            faults(script),
+            list(&rules)
         )
     }
+}
 
-    fn faults(&self) -> String {
-        let possible = super::verdict::possible_faults(&self.original, "").into_iter();
-        let tried = possible.filter(|(fault, _)| self.original.searched_faults("").contains(fault));
-        crate::wording::list(&Vec::from_iter(tried.map(|(_, name)| name.to_owned())))
-    }
+/// The faults that can strike a file's function, as a list.
+fn faults(script: &Script) -> String {
+    let possible = super::verdict::possible_faults(script, "").into_iter();
+    let tried = possible.filter(|(fault, _)| script.searched_faults("").contains(fault));
+    list(&Vec::from_iter(tried.map(|(_, name)| name.to_owned())))
 }
 
 /// The learner can't reach the file's import, so it gains whatever their code names.

@@ -6,11 +6,11 @@ import { Decoration, EditorView, GutterMarker, gutter } from "@codemirror/view";
 
 /**
  * @typedef {{ line: number, client: string, letter: string, color: number, is_paused: boolean }} Marker
- * @typedef {{ markers: Marker[], pauses: [line: number, client: string][], selected: number | null }} Marks
+ * @typedef {{ markers: Marker[], pauses: [line: number, client: string][], selected: number | null, changed: number[] }} Marks
  */
 
 /** @type {Marks} */
-const NONE = { markers: [], pauses: [], selected: null };
+const NONE = { markers: [], pauses: [], selected: null, changed: [] };
 
 /** @type {import("@codemirror/state").StateEffectType<Marks>} */
 export const setMarks = StateEffect.define();
@@ -61,10 +61,16 @@ class LineMarks extends GutterMarker {
 
 /** @param {(line: number) => void} onPause */
 export function runGutter(onPause) {
-  const selected = EditorView.decorations.compute([marks], (state) => {
-    const line = state.field(marks).selected;
-    if (line === null || line > state.doc.lines) return Decoration.none;
-    return Decoration.set(Decoration.line({ class: "editor-selected" }).range(state.doc.line(line).from));
+  const lines = EditorView.decorations.compute([marks], (state) => {
+    const { selected, changed } = state.field(marks);
+    /**
+     * @param {number | null} line
+     * @param {string} name
+     */
+    const mark = (line, name) =>
+      line === null || line > state.doc.lines ? [] : [Decoration.line({ class: name }).range(state.doc.line(line).from)];
+    const all = [...changed.flatMap((line) => mark(line, "editor-changed")), ...mark(selected, "editor-selected")];
+    return Decoration.set(all, true);
   });
   const column = gutter({
     class: "editor-run",
@@ -83,5 +89,5 @@ export function runGutter(onPause) {
       },
     },
   });
-  return [marks, column, selected];
+  return [marks, column, lines];
 }

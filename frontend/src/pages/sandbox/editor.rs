@@ -85,7 +85,7 @@ impl Editor {
             let selected =
                 selected.get().and_then(|it| gutter::line_of(&script, &variant, &log, it));
             let pauses = pauses.read().iter().map(|it| (it.line, it.client.to_string())).collect();
-            Marks { markers, pauses, selected: selected.map(in_file) }
+            Marks { markers, pauses, selected: selected.map(in_file), ..Marks::default() }
         });
         let (cursor_line, widget) = (RwSignal::new(1), Widget::new());
         let editor = Self { sandbox, chosen, part, cursor_line, pauses, marks, widget };

@@ -102,11 +102,14 @@ pub fn from_progress(number: usize, plan: &Plan, results: &Answers) -> Record {
         let answers = questions.filter_map(|it| Some((it.id.clone(), *results.get(&it.id)?)));
         Run { n_reached, answers: answers.collect(), ..Run::default() }
     };
-    // The open step's question or goal is still to do, unless its answer was imported.
-    let is_answered = plan.prediction(variant, step).is_none_or(|it| results.contains_key(&it.id));
+    // The open step's question or goal is still to do, unless its answer was imported. A wrong repair
+    // stays the first choice, but leaves its question open.
+    let is_finished =
+        |id: &String| results.get(id).is_some_and(|it| !plan.is_wrong_repair(id, *it));
+    let is_answered = plan.prediction(variant, step).is_none_or(|it| is_finished(&it.id));
     let is_pending = !is_answered || plan.goal(variant, step).is_some();
-    let mut record =
-        Record::new(variant, step, run(variant, step.saturating_sub(is_pending.into())));
+    let open = Run { n_reached: step.saturating_sub(is_pending.into()), ..run(variant, step) };
+    let mut record = Record::new(variant, step, open);
     if variant != first {
         record.runs.insert(first.to_owned(), run(first, plan.n_steps(first)));
     }

@@ -55,6 +55,8 @@ fn only_the_right_suggestion_wins_and_each_verdict_has_a_run_that_agrees() {
             let place = format!("{}: {:?}", suggestion.label, verdict.report);
             assert_eq!((verdict.is_won(), verdict.has_failed()), (is_right, !is_right), "{place}");
             assert_eq!(run.snapshot.emphasis.has_harm(), !is_right, "{place}");
+            let hides_tokens = run.snapshot.emphasis.names.hides_tokens;
+            assert!(repair.question.id != "stale-write" || hides_tokens != is_right, "{place}");
             let report = &verdict.report;
             let lines =
                 [&suggestion.label, &report.headline, &plain_text(&report.html), &run.caption];
@@ -194,6 +196,7 @@ fn the_file_has_the_code_unchanged_and_imports_what_it_uses() {
     let code = edited(&repair, &[("  try {", "  await sleep(1 * MINUTES); // for HOURS\n  try {")]);
     let file = repair.subject(&code).unwrap().file;
     assert!(file.contains(&code) && file.contains("rule, sleep, MINUTES }"), "{file}");
+    assert_eq!(repair.changed_lines(&code), [3, 5]);
     let offered = repair.complete(&code, "await ledger.").options;
     assert!(offered.iter().any(|it| it.label == "claim"), "{offered:?}");
 }

@@ -1,12 +1,12 @@
 //! Decides whether a learner's function has won, and says why beside a run.
 
 use lessons::lesson::{Attempts, Lesson};
-use protocol::ids::Label;
+use protocol::ids::{Label, ObjectKind};
 use protocol::trace::TraceKind;
 use script::search::Status;
 use script::{Mistake, parse};
 
-use super::Repair;
+use super::{Repair, faults};
 use crate::analysis::explain::caption;
 use crate::documents::Files;
 use crate::engine::simulation::{Preview, START_MS, Simulation};
@@ -71,7 +71,7 @@ impl Repair {
         let report = verdict::beside_its_run(subject, answer);
         let report = match answer.status() {
             Some(Status::Holds) if let Some(verdict) = self.keeps_lease(subject) => return verdict,
-            Some(Status::Holds) => self.win(code, report),
+            Some(Status::Holds) => self.win(code, subject, report),
             Some(Status::Broken | Status::Stuck) => {
                 let html = self.option_with(code).map(|it| self.explanation(it));
                 Report { tone: Tone::Harm, html: html.unwrap_or_default(), ..report }
@@ -107,7 +107,12 @@ impl Repair {
     }
 
     /// The later steps run the course's fix, so every win explains that one.
-    fn win(&self, code: &str, Report { text, details, note, .. }: Report) -> Report {
+    fn win(
+        &self,
+        code: &str,
+        subject: &Subject,
+        Report { text, details, note, .. }: Report,
+    ) -> Report {
         let right = self.right_option();
         let (headline, lead) = match self.option_with(code) == Some(right) {
             true => ("✓ This fix holds", ""),
@@ -119,7 +124,7 @@ impl Repair {
         };
         Report {
             html: format!("{lead}{}", self.explanation(right)),
-            note: format!("The search tried {}. {opening}{note}", self.faults()),
+            note: format!("The search tried {}. {opening}{note}", faults(&subject.script())),
             details: format!("{text} {details}"),
             ..Report::new(Tone::Protection, headline, "")
         }
@@ -144,7 +149,11 @@ impl Repair {
         let script = (!steps.is_empty()).then(|| subject.with_run(steps));
         let mut run = script.as_ref().and_then(|text| printout::preview(text, ""));
         if let Some(Preview { log, snapshot, caption }) = &mut run {
-            snapshot.emphasis.names.set_story(&self.step.names);
+            let emphasis = &mut snapshot.emphasis;
+            emphasis.names.set_story(&self.step.names);
+            // A fence on the ledger's card would give away a fix that the code lacks.
+            emphasis.names.hides_tokens = self.step.hides_tokens && !shows_token(log);
+            emphasis.step_titles = None;
             // The usual caption would repeat the headline.
             *caption = match caption::cause_of_run(log, &snapshot.emphasis.names) {
                 Some(cause) if report.tone == Tone::Harm => cause,
@@ -154,6 +163,14 @@ impl Repair {
         }
         Verdict { report, run, script }
     }
+}
+
+/// Whether a client has sent a fencing token to a store.
+fn shows_token(log: &Playback) -> bool {
+    log.events().any(|event| {
+        matches!(&event.kind, TraceKind::RequestSent { to, params, .. }
+            if to.object_kind() == Some(ObjectKind::Resource) && params.token.is_some_and(|it| it.get() > 0))
+    })
 }
 
 fn is_lease_held(log: &Playback) -> bool {

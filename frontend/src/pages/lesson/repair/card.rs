@@ -10,6 +10,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::Judged;
 use super::attempt::Attempt;
+use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 use crate::components::code_mirror::{Marks, Widget};
 use crate::components::inline_code::with_code;
@@ -42,14 +43,15 @@ pub(super) fn view(session: Session, question: &str) -> Option<AnyView> {
 
 fn suggestions(attempt: Attempt) -> AnyView {
     let (repair, root) = (attempt.repair.get_value(), NodeRef::<leptos::html::Div>::new());
+    let is_narrow = narrow_screen();
     let button = move |option: usize| {
         let label = repair.editor.suggestions[option].label.clone();
         let press = move |_| {
             attempt.suggest(option);
             // On a phone, the verdict is below the code.
-            scroll::after_paint(move || {
-                root.try_get_untracked().flatten().inspect(|it| scroll::align_top(it));
-            });
+            if let Some(root) = root.get_untracked().filter(|_| is_narrow.get_untracked()) {
+                scroll::after_paint(move || scroll::align_top(&root));
+            }
         };
         let is_shown = move || (attempt.option() == Some(option)).to_string();
         view! { <button class="control" type="button" aria-pressed=is_shown on:click=press>{label}</button> }
@@ -84,7 +86,8 @@ fn editor(attempt: Attempt, judged: Judged) -> AnyView {
             widget.number_from(first_line);
             widget.show(attempt.n_replaced.get(), TITLE, &attempt.code.read(), true);
             attempt.mistakes().inspect(|mistakes| widget.underline(mistakes));
-            widget.mark(&Marks { selected, ..Marks::default() });
+            let changed = attempt.repair.read_value().changed_lines(&attempt.code.read());
+            widget.mark(&Marks { selected, changed, ..Marks::default() });
         });
     });
     let action = |label: &'static str, press: Callback<()>| {

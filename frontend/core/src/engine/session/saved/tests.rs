@@ -150,6 +150,17 @@ fn imported_progress_opens_at_the_step_that_it_names() {
 }
 
 #[test]
+fn an_imported_wrong_repair_is_scored_and_leaves_its_question_open() {
+    let plan = lesson_plan("the-paused-holder");
+    let step = plan.linked("unguarded", "repair").step;
+    for (option, n_reached) in [(0, step - 1), (3, step)] {
+        let answers = Answers::from([("stale-write".to_owned(), option)]);
+        let record = from_progress(step, &plan, &answers);
+        assert_eq!((record.run().n_reached, &record.run().answers), (n_reached, &answers));
+    }
+}
+
+#[test]
 fn a_digest_ignores_the_declaration_of_held_time() {
     let plan = Plan::of_scenario(script::parse("clients A").unwrap());
     assert_eq!(digest("time held\nclients A\n", &plan), digest("clients A\n", &plan));
