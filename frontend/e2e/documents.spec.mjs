@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { until } from "../../worker/tests/support.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
@@ -158,7 +159,7 @@ test("an edit of the demo's plan is there in another tab, and at the next start"
     await page.getByRole("heading", { name: "Our own demo" }).waitFor();
   }));
 
-test("with full storage, a talk's plan is not called saved, and a presenter keeps the room", () =>
+test("with full storage, a talk's plan is not called saved, and a presenter keeps the room", WEEKLY, () =>
   browser.visit({}, async (page) => {
     await page.goto("/room/talk");
     await button(page, "Create or load a plan").click();

@@ -185,7 +185,7 @@ test("three-phase commit outlives its coordinator, and no late message", WEEKLY,
     await drawn(search, /ABORT|abort/);
   }));
 
-test("Back, Forward and reload keep the result and the replay", () =>
+test("Back, Forward and reload keep the result and the replay", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open("?off=write_once_decision");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
-import { sweep } from "../../xtask/test-support/sweep.mjs";
+import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE, SERVER_DOWN } from "./errors.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
@@ -164,7 +164,7 @@ test("a step waits out a lost connection, and continues", () =>
     assert.deepEqual(reads, []);
   }));
 
-test("a lesson continues after its server is restarted", async () => {
+test("a lesson continues after its server is restarted", WEEKLY, async () => {
   const server = await start();
   try {
     await browser.visit({ baseURL: server.url, networkErrors: SERVER_DOWN }, async (page) => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import {
   PHONE,
@@ -55,7 +56,7 @@ test("a delay carries over to the next stop, stays in view at the results, and i
     await sees(remote, "opens “Extra”");
   }));
 
-test("at a stop without what-ifs, the remote injects a fault, says what happened, and returns", () =>
+test("at a stop without what-ifs, the remote injects a fault, says what happened, and returns", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     const script = [
       "clients App",

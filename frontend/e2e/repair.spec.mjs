@@ -103,6 +103,16 @@ test("a search that fails to load gives no verdict, and can be started again", (
     await lesson.repairHolds.waitFor();
   }));
 
+test("a lesson that ends with a repair shows the run that works below its takeaways", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt((await publishedLesson("charge-a-card-once")).step("outlast", "keyed"));
+    await lesson.showMe();
+    await lesson.goOn();
+    await lesson.debrief.waitFor();
+    await page.getByRole("region", { name: "Simulated run of the fix" }).getByLabel(/^Stripe: .*\$49/).waitFor();
+  }));
+
 const ON_THE_PATH = [
   ["charge-a-card-once", "outlast", "keyed", "Store a draft's ID"],
   [HOLDER.slug, "repair", "unguarded", FENCING_FIX],

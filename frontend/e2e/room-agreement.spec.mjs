@@ -144,7 +144,7 @@ test("a phone leaves a replaced lab, and says when the new one is unreachable or
   });
 });
 
-test("a press or a vote that has no effect is reported within ten seconds, until the device recovers", async (t) => {
+test("a press or a vote that has no effect is reported within ten seconds, until the device recovers", WEEKLY, async (t) => {
   const server = serverAt(baseURL);
   const { code, key } = await openRoom(server);
   const wifi = await proxyFor(t, baseURL, "allow");

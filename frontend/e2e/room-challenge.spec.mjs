@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { joinRoom } from "../../worker/tests/room-client.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
@@ -95,7 +96,7 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
     await Promise.all([sees(page, "0 of 0 have solved it"), sees(remote, "starts to give away the solution")]);
   }));
 
-test("an early winner gets a second goal until the vote, whose totals then fill the projector", () =>
+test("an early winner gets a second goal until the vote, whose totals then fill the projector", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "challenge: strand-a-reservation");
     const remote = await openRemote(page);

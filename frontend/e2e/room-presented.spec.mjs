@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import {
   CLOSING,
@@ -60,7 +61,7 @@ test("a talk that ends early advises only on the lesson that it showed, also aft
     assert.doesNotMatch(await page.locator(".what-ifs").innerText(), /Alice/);
   }));
 
-test("a phone in its own lab hears that the room has moved on or ended, and returns at a reset", () =>
+test("a phone in its own lab hears that the room has moved on or ended, and returns at a reset", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, `lesson: the-paused-holder-demo\n${SLIDES}`);
     await browser.visit(PHONE, async (phone) => {

@@ -2,6 +2,7 @@
 
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, inView, openRemote, present, pressUntilCue, sees, vote } from "./presenting.mjs";
 import { STALE_WRITE } from "./published.mjs";
@@ -22,7 +23,7 @@ const doublePress = (page) =>
 /** A page whose timers have stopped can reach the end of an animation only by skipping. */
 const stopTimers = async (page) => page.clock.pauseAt(await page.evaluate(() => Date.now() + 5_000));
 
-test("a double press neither closes a vote nor reveals it, and Back after a reveal starts a new round", () =>
+test("a double press neither closes a vote nor reveals it, and Back after a reveal starts a new round", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     const question = "question: Which?\n- A lease\n- [x] A token\nnotes: Ask for a defense.";
     await present(page, `slide: Hello\n${question}\nlesson: The paused holder (short version)`);
@@ -58,7 +59,7 @@ test("a double press neither closes a vote nor reveals it, and Back after a reve
     });
   }));
 
-test("a phone does not replay the steps that the projector fast-forwards through", () =>
+test("a phone does not replay the steps that the projector fast-forwards through", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: lost-replies-short");
     const remote = await openRemote(page);
@@ -131,7 +132,7 @@ test("a slow download for the previous stop does not blank the remote", () =>
     await remote.getByTestId("script").getByRole("heading").filter({ hasNotText: "Introduction" }).waitFor();
   }));
 
-test("a client that is waiting when the presenter reloads still gets its response", () =>
+test("a client that is waiting when the presenter reloads still gets its response", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: two-accounts-one-decision-short");
     const remote = await openRemote(page);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { until } from "../../worker/tests/support.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, choose, openRemote, present, sees, vote } from "./presenting.mjs";
@@ -41,7 +42,7 @@ for (const hours of [-3, 3]) {
     }));
 }
 
-test("a rehearsal's win does not count after a reset", () =>
+test("a rehearsal's win does not count after a reset", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "challenge: lose-an-update");
     await browser.visit(PHONE, async (phone) => {
@@ -91,7 +92,7 @@ test("after a handover, the projector still shows the totals, the challenge and 
     });
   }));
 
-test("after a handover, a question draws no focus ring on the projector", () =>
+test("after a handover, a question draws no focus ring on the projector", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: the-paused-holder");
     await browser.visit(PROJECTOR, async (volunteer) => {
@@ -110,7 +111,7 @@ test("after a handover, a question draws no focus ring on the projector", () =>
     });
   }));
 
-test("the focus follows each screen that the presenter opens, so a screen reader announces it", () =>
+test("the focus follows each screen that the presenter opens, so a screen reader announces it", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, `slide: Welcome\n${QUESTION}\nslide: Take a break\nlesson: the-paused-holder`);
     await browser.visit(PHONE, async (phone) => {

@@ -77,7 +77,7 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
     }, narrow);
   }));
 
-test("one steps out into a lab of one's own at that step, and is called back", () =>
+test("one steps out into a lab of one's own at that step, and is called back", WEEKLY, () =>
   withRoom(async ({ page, lesson, drive, address }) => {
     await drive();
     await lesson.runTo(ROOM_HOLDER.step("pause"));

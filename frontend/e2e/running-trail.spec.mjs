@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 import { LAPTOP, PHONE, RunningPage, THREE_FAULTS, isOnScreen } from "./running-page.mjs";
 
@@ -63,7 +64,7 @@ test("on a phone, Stop stays in view during a long run", () =>
     await isOnScreen(system.button(/^(Run|Stop)$/));
   }));
 
-test("a cell of the table fills in after its run, keeps the focus, and survives a reload", () =>
+test("a cell of the table fills in after its run, keeps the focus, and survives a reload", WEEKLY, () =>
   browser.visit(LAPTOP, async (page) => {
     const [system, keys] = [
       new RunningPage(page),

@@ -253,7 +253,7 @@ for (const [name, script] of [
     }));
 }
 
-test("a simulation that takes long shows its progress and the editor, and can be canceled", () =>
+test("a simulation that takes long shows its progress and the editor, and can be canceled", WEEKLY, () =>
   browser.visit({}, async (page) => {
     await page.goto(`/lab#${fragmentOf(`time held\n${LEASED}A watchdog l\n${"wait 10min\n".repeat(1_000)}`)}`);
     await page.getByText(/Simulating… [\d,]+ events so far/).waitFor();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 import {
@@ -173,7 +174,7 @@ test("a room keeps a chosen mistake on screen, shows a what-if on phones, and lo
     await sees(page, "No money moves");
   }));
 
-test("Space returns from a what-if that was chosen by keyboard, in either window", () =>
+test("Space returns from a what-if that was chosen by keyboard, in either window", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     const question = "What if the TTL is much longer?";
     await startDemo(page);
@@ -191,7 +192,7 @@ test("Space returns from a what-if that was chosen by keyboard, in either window
     await returnsWithSpace(await openSpeakerWindow(page));
   }));
 
-test("a press during a challenge's last animation finishes it", () =>
+test("a press during a challenge's last animation finishes it", WEEKLY, () =>
   browser.visit({ ...PROJECTOR, reducedMotion: "no-preference" }, async (page) => {
     await present(page, "challenge: lose-an-update");
     await sees(page.getByRole("timer"), /\d:\d\d/);

@@ -155,7 +155,7 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
   }),
 );
 
-test("Change lesson works in Present mode, the remote names the reveal, and a late vote's notice clears", () =>
+test("Change lesson works in Present mode, the remote names the reveal, and a late vote's notice clears", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page, context) => {
     const url = await createRoom(page);
     await page.getByRole("button", { name: /^20 minutes/ }).click();

@@ -259,8 +259,9 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let takeaways_html = Renderer::new(Vec::new()).html(&page.debrief);
     let goals = goals::read(&page, &script).map_err(|problem| vec![problem])?;
     let played = Lesson { goals, skipped: page.front_matter.skipped.clone(), ..lesson.clone() };
+    let editors = Vec::from_iter(page.editors.keys());
     lesson.entry.minutes =
-        estimates::reader_minutes(played, script.clone(), page.editors.len(), &takeaways_html);
+        estimates::reader_minutes(played, script.clone(), &editors, &takeaways_html);
     let mut problems = renderer.problems;
     let cases = cases().map_err(|problems| problems.0)?;
     lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);

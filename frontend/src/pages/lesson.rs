@@ -237,7 +237,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     };
     set_title(&label);
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
-    let aside = Aside::track(session, Arc::clone(&lesson), tray);
+    let aside = Aside::track(session, Arc::clone(&lesson), tray, is_presenting);
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
     let is_injecting =
         Signal::derive(move || tray.get() || room.is_none() && session.is_off_script());

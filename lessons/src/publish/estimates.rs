@@ -30,18 +30,18 @@ fn shown_steps<'a>(lesson: &'a Lesson, script: &'a Script) -> Vec<(&'a str, &'a 
 }
 
 /// The time that a learner takes alone. It leaves out the optional ending, and "The fix as code",
-/// which is for reference.
+/// which is for reference. `editors` has the IDs of the questions that have one.
 pub(super) fn reader_minutes(
     mut lesson: Lesson,
     mut script: Script,
-    n_editors: usize,
+    editors: &[&String],
     takeaways_html: &str,
 ) -> u32 {
     adapt_for_learner(&mut script, &mut lesson);
     let goals = &lesson.goals;
     let mut texts = vec![lesson.intro_html.as_str(), takeaways_html];
     texts.extend(goals.iter().flat_map(|goal| [goal.task.as_str(), &goal.won_html]));
-    let mut seconds = goals.len() * GOAL_SECONDS + n_editors * EDIT_SECONDS;
+    let mut seconds = goals.len() * GOAL_SECONDS + editors.len() * EDIT_SECONDS;
     for (variant, step) in shown_steps(&lesson, &script) {
         let Some(prose) = lesson.step(&step.id) else { continue };
         texts.extend([&prose.html, prose.in_variant(variant).unwrap_or_default()]);
@@ -49,7 +49,9 @@ pub(super) fn reader_minutes(
         seconds += STEP_SECONDS;
         if let Some(question) = step.prediction(variant).and_then(|it| prose.prediction(&it.id)) {
             texts.push(&question.question_html);
-            texts.extend(question.options.iter().map(|option| option.text_html.as_str()));
+            // An editor has only a short label for each answer that the learner has not tried.
+            let shown = question.options.iter().filter(|it| it.right || !editors.contains(&&question.id));
+            texts.extend(shown.map(|option| option.text_html.as_str()));
             let right = question.options.iter().filter(|option| option.right);
             texts.extend(right.map(|option| option.explanation_html.as_str()));
             seconds += QUESTION_SECONDS;

@@ -61,6 +61,6 @@ mod tests {
                 n_checked += 1;
             }
         }
-        assert_eq!(n_checked, 6);
+        assert_eq!(n_checked, 7);
     }
 }

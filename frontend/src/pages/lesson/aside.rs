@@ -34,6 +34,7 @@ impl Aside {
         session: Session,
         lesson: Arc<Lesson>,
         tray: RwSignal<bool>,
+        is_presenting: RwSignal<bool>,
     ) -> Memo<Option<Self>> {
         let room = use_context::<InRoom>();
         let judged = Judged::provide();
@@ -57,8 +58,12 @@ impl Aside {
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
             if session.page() == Page::Takeaways && is_on_script {
-                let Takeaway { runs, heading, .. } = lesson.takeaway.clone()?;
-                return Some(Self::Comparison(runs, heading));
+                return match lesson.takeaway.clone() {
+                    Some(Takeaway { runs, heading, .. }) => Some(Self::Comparison(runs, heading)),
+                    // A projector has room for either the takeaways' text or a run.
+                    None if room.is_some() || is_presenting.get() => None,
+                    None => final_repair(session, &lesson).map(Self::Repair),
+                };
             }
             let open = lesson.focus_at(&session.variant.read(), step).filter(|_| is_on_script)?;
             match open.replacement? {
@@ -95,4 +100,11 @@ impl Aside {
             Self::TwoRuns => two_runs::figure(),
         }
     }
+}
+
+/// The run of the right answer, if the lesson ends with a repair. Its lab still has the failure.
+fn final_repair(session: Session, lesson: &Lesson) -> Option<String> {
+    let id = session.question(session.n_steps())?;
+    let question = lesson.steps.iter().find_map(|step| step.prediction(&id))?;
+    attempt::variant(lesson, &id, question.options.iter().position(|option| option.right)?)
 }

@@ -66,7 +66,13 @@ struct Conditions {
 impl Conditions {
     fn of(story: &Story) -> Self {
         let (mut found, mut is_setup, mut is_early) = (Self::default(), true, false);
-        for TraceEvent { node, kind, .. } in story.run_to_end().log().events() {
+        let log = story.run_to_end().log();
+        // Such a client has no later gap to stop in.
+        let sends_once = |client: &NodeId| {
+            let own = log.events().skip_while(|it| it.kind.step().is_none()).filter(|it| it.node == *client);
+            own.filter(|it| matches!(it.kind, TraceKind::RequestSent { .. })).count() == 1
+        };
+        for TraceEvent { node, kind, .. } in log.events() {
             if kind.step().is_some() {
                 (is_setup, is_early) = (false, true);
             }
@@ -83,7 +89,7 @@ impl Conditions {
                     }
                 }
                 TraceKind::Crashed { .. } | TraceKind::ClientPaused => {
-                    let stop = if is_early { Fault::EarlyStop } else { Fault::Stop };
+                    let stop = if is_early && !sends_once(node) { Fault::EarlyStop } else { Fault::Stop };
                     found.faults.push(stop(Role::of(node)));
                 }
                 TraceKind::ReplyDropped { .. } => found.faults.push(Fault::LostResponse),
@@ -128,11 +134,14 @@ impl Conditions {
     }
 }
 
-/// Reports each scripted right answer whose conditions no wrong answer has.
+/// Reports each scripted right answer whose conditions no wrong answer has. An editor needs no such
+/// check, because one search attacks all of its answers.
 fn favored_answers(attempts: &[Story]) -> Vec<String> {
     let steps = COURSE.lessons.iter().flat_map(|lesson| &lesson.steps);
     let mut found = Vec::new();
-    for question in steps.flat_map(|step| &step.predictions).filter(|it| it.is_repair()) {
+    let has_editor = |id: &str| COURSE.lessons.iter().any(|lesson| lesson.editor(id).is_some());
+    let repairs = steps.flat_map(|step| &step.predictions).filter(|it| it.is_repair());
+    for question in repairs.filter(|it| !has_editor(&it.id)) {
         let runs = question.options.iter().enumerate().filter_map(|(index, option)| {
             let variant = Attempts::variant(&question.id, index);
             let story = attempts.iter().find(|story| story.variant == variant)?;

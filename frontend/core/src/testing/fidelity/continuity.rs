@@ -39,7 +39,7 @@ fn stops() -> Vec<Stop> {
         Stop { lesson, runs: runs.extract_if(.., is_own).collect() }
     };
     let stops: Vec<_> = stories.map(stop).collect();
-    assert_eq!(stops.len(), 8);
+    assert_eq!(stops.len(), 9);
     stops
 }
 
