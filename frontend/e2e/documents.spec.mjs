@@ -173,4 +173,5 @@ test("with full storage, a talk's plan is not called saved, and a presenter keep
     await sees(page, "only this tab has the room's key");
     await page.reload();
     await sees(page, "Choose a lesson");
-  }));
+  }),
+);

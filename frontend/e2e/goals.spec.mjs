@@ -95,7 +95,10 @@ test("the object's code is in view while the first lesson's pause fails against 
     await lesson.openAt(step);
     await lesson.choose(step.question.right);
     await waitUntilReadable(page.getByRole("region", { name: "Code" }).getByText("kv.put"));
-    await page.getByRole("region", { name: "Simulated run of the fix" }).getByLabel(/^Account: .*115/).waitFor();
+    await page
+      .getByRole("region", { name: "Simulated run of the fix" })
+      .getByLabel(/^Account: .*115/)
+      .waitFor();
     await lesson.goOn();
     await lesson.goOn();
     await lesson.diagram.getByLabel(/^Account: .*120/).waitFor();

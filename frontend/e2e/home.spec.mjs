@@ -43,8 +43,8 @@ test("the first lesson starts at its fix for a visitor who has lost the deposit,
     await page.getByRole("link", { name: "Go straight to the fix" }).waitFor();
 
     await home.open();
-    await home.pauseA();
-    await page.getByRole("heading", { name: "B has finished a deposit" }).waitFor();
+    await press("Pause a client");
+    await page.getByText("Press Resume on A's card").waitFor();
     await press("Resume A");
     await loss.waitFor();
     await lesson.open(HOLDER.slug);

@@ -58,7 +58,10 @@ async function checkNotes(phone, hasVoted) {
   assert.equal(html.match(/correct answer: /gi).length, 7);
   const headings = [...html.matchAll(/<h2.*?<\/h2>/g)].map(([heading]) => heading.replaceAll(/<.*?>/g, ""));
   assert.deepEqual(headings.slice(0, 2), ["What to do at work", "Questions that you missed"]);
-  assert.match(headings.join(), /A job.*paused.*the fence.*Lost responses.*Double charges.*Two accounts.*Blast.*Back to/);
+  assert.match(
+    headings.join(),
+    /A job.*paused.*the fence.*Lost responses.*Double charges.*Two accounts.*Blast.*Back to/,
+  );
   assert.match(html, /@font-face/, "labels fit their outlines only in the diagram's font");
   assert.doesNotMatch(html, /<button|Copy/);
   const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));

@@ -86,7 +86,8 @@ test("at a stop without what-ifs, the remote injects a fault, says what happened
     await page.keyboard.press("i");
     await page.getByRole("button", { name: /^Partition Bob/ }).click();
     await sees(remote, /What happened: .*Bob/);
-  }));
+  }),
+);
 
 test("an attendee's notes have each question's setup and diagram, and their phone keeps no offline copy", () =>
   browser.visit(PROJECTOR, async (page) => {

@@ -20,7 +20,8 @@ const SWAP = `async function adjust(amount: number) {
 const LOST_UPDATE = SWAP.replace(", { version }", "");
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
-const savedAnswers = (page) => page.evaluate((slug) => JSON.parse(localStorage[`fencepost.answers.${slug}`] ?? "{}"), HOLDER.slug);
+const savedAnswers = (page) =>
+  page.evaluate((slug) => JSON.parse(localStorage[`fencepost.answers.${slug}`] ?? "{}"), HOLDER.slug);
 
 test("the search attacks what the learner types, and any function that survives finishes the question", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page, context) => {
@@ -29,7 +30,10 @@ test("the search attacks what the learner types, and any function that survives 
     await lesson.open(HOLDER.slug);
     await page.getByRole("link", { name: "Go straight to the fix" }).click();
     await page.getByRole("slider", { name: "A's pause" }).press("End");
-    await page.getByRole("region", { name: "Simulated pause" }).getByLabel(/balance is 95/).waitFor();
+    await page
+      .getByRole("region", { name: "Simulated pause" })
+      .getByLabel(/balance is 95/)
+      .waitFor();
 
     await editor.fill(LOST_UPDATE);
     await lesson.repairVerdict.getByText("breaks “B's $20 is never lost”").waitFor();
@@ -46,7 +50,10 @@ test("the search attacks what the learner types, and any function that survives 
     await lesson.repairVerdict.getByText("Your fix holds").waitFor();
     await assertAccessibleInBothThemes(page, "a repair");
     assert.deepEqual(await savedAnswers(page), { "stale-write": 3 });
-    const [sandbox] = await Promise.all([context.waitForEvent("page"), page.getByRole("link", { name: "Open in the sandbox" }).click()]);
+    const [sandbox] = await Promise.all([
+      context.waitForEvent("page"),
+      page.getByRole("link", { name: "Open in the sandbox" }).click(),
+    ]);
     await sandbox.getByTestId("sandbox-verdict").getByText("The rules hold").waitFor();
     assert.ok((await editorOf(sandbox).inputValue()).includes(SWAP));
     await lesson.goOn();
@@ -110,7 +117,10 @@ test("a lesson that ends with a repair shows the run that works below its takeaw
     await lesson.showMe();
     await lesson.goOn();
     await lesson.debrief.waitFor();
-    await page.getByRole("region", { name: "Simulated run of the fix" }).getByLabel(/^Stripe: .*\$49/).waitFor();
+    await page
+      .getByRole("region", { name: "Simulated run of the fix" })
+      .getByLabel(/^Stripe: .*\$49/)
+      .waitFor();
   }));
 
 const ON_THE_PATH = [

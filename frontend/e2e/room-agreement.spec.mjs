@@ -144,61 +144,65 @@ test("a phone leaves a replaced lab, and says when the new one is unreachable or
   });
 });
 
-test("a press or a vote that has no effect is reported within ten seconds, until the device recovers", WEEKLY, async (t) => {
-  const server = serverAt(baseURL);
-  const { code, key } = await openRoom(server);
-  const wifi = await proxyFor(t, baseURL, "allow");
-  const screens = [
-    [`${wifi.url}/room/${code}#${key}`, PROJECTOR],
-    [`${wifi.url}/room/${code}`, PHONE],
-    [`${baseURL}/room/${code}`, PHONE],
-  ];
-  await devices(screens, ["ERR_FAILED"], async (projector, voter, bystander) => {
-    const lesson = await presentPausedHolder(projector);
-    await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
-      await lesson.runTo(STALE_WRITE);
-      await voter.getByRole("radio", { name: STALE_WRITE.question.right }).waitFor();
-      await button(remote, "Close voting").waitFor();
+test(
+  "a press or a vote that has no effect is reported within ten seconds, until the device recovers",
+  WEEKLY,
+  async (t) => {
+    const server = serverAt(baseURL);
+    const { code, key } = await openRoom(server);
+    const wifi = await proxyFor(t, baseURL, "allow");
+    const screens = [
+      [`${wifi.url}/room/${code}#${key}`, PROJECTOR],
+      [`${wifi.url}/room/${code}`, PHONE],
+      [`${baseURL}/room/${code}`, PHONE],
+    ];
+    await devices(screens, ["ERR_FAILED"], async (projector, voter, bystander) => {
+      const lesson = await presentPausedHolder(projector);
+      await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
+        await lesson.runTo(STALE_WRITE);
+        await voter.getByRole("radio", { name: STALE_WRITE.question.right }).waitFor();
+        await button(remote, "Close voting").waitFor();
 
-      for (const page of [projector, voter]) await page.route(/\/api\//, (route) => route.abort());
-      wifi.mode = "mute";
-      const reports = async (page, label, notice) => {
-        await button(page, label)
-          .or(page.getByRole("radio", { name: label }))
-          .click();
-        await page.getByText(notice).waitFor({ timeout: 10_000 });
-      };
-      await Promise.all([
-        reports(remote, "Close voting", "The projector is not responding"),
-        reports(projector, "Close voting", "Attendees can't follow this screen"),
-        reports(voter, STALE_WRITE.question.right, "will be sent when you reconnect"),
-      ]);
-      await sees(bystander, "The presenter is disconnected");
-      await watchProjector(bystander).waitFor();
+        for (const page of [projector, voter]) await page.route(/\/api\//, (route) => route.abort());
+        wifi.mode = "mute";
+        const reports = async (page, label, notice) => {
+          await button(page, label)
+            .or(page.getByRole("radio", { name: label }))
+            .click();
+          await page.getByText(notice).waitFor({ timeout: 10_000 });
+        };
+        await Promise.all([
+          reports(remote, "Close voting", "The projector is not responding"),
+          reports(projector, "Close voting", "Attendees can't follow this screen"),
+          reports(voter, STALE_WRITE.question.right, "will be sent when you reconnect"),
+        ]);
+        await sees(bystander, "The presenter is disconnected");
+        await watchProjector(bystander).waitFor();
 
-      wifi.mode = "allow";
-      for (const page of [projector, voter]) await page.unrouteAll();
-      await sees(remote, "1 of 2 have voted");
-      await remote.getByTestId("room-notice").waitFor({ state: "detached" });
-      await watchProjector(bystander).waitFor({ state: "detached" });
-      await button(remote, "Close voting").click();
-      await button(remote, "Show the answer").click();
-      await sees(voter, /^Correct$/);
-      await lesson.settled();
+        wifi.mode = "allow";
+        for (const page of [projector, voter]) await page.unrouteAll();
+        await sees(remote, "1 of 2 have voted");
+        await remote.getByTestId("room-notice").waitFor({ state: "detached" });
+        await watchProjector(bystander).waitFor({ state: "detached" });
+        await button(remote, "Close voting").click();
+        await button(remote, "Show the answer").click();
+        await sees(voter, /^Correct$/);
+        await lesson.settled();
 
-      // The projector responds, but its lab does not.
-      const json = { type: "urn:fencepost:problem:interrupted", reason: "overloaded" };
-      const overloaded = { status: 503, contentType: "application/problem+json", json };
-      await button(remote, "Next").click();
-      await button(remote, "Close voting").click();
-      await projector.route("**/api/labs/*/events", (route) => route.fulfill(overloaded), { times: 1 });
-      await button(remote, "Show the answer").click();
-      await sees(projector, "The lab is unavailable");
-      await sees(remote, "continues in a new lab");
-      await button(remote, "Next").click();
-      await projector.getByTestId("trouble").waitFor({ state: "detached" });
-      await lesson.ready();
-      assert.match(await lesson.badge.innerText(), /LIVE/);
+        // The projector responds, but its lab does not.
+        const json = { type: "urn:fencepost:problem:interrupted", reason: "overloaded" };
+        const overloaded = { status: 503, contentType: "application/problem+json", json };
+        await button(remote, "Next").click();
+        await button(remote, "Close voting").click();
+        await projector.route("**/api/labs/*/events", (route) => route.fulfill(overloaded), { times: 1 });
+        await button(remote, "Show the answer").click();
+        await sees(projector, "The lab is unavailable");
+        await sees(remote, "continues in a new lab");
+        await button(remote, "Next").click();
+        await projector.getByTestId("trouble").waitFor({ state: "detached" });
+        await lesson.ready();
+        assert.match(await lesson.badge.innerText(), /LIVE/);
+      });
     });
-  });
-});
+  },
+);

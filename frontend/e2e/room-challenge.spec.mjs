@@ -121,4 +121,5 @@ test("an early winner gets a second goal until the vote, whose totals then fill 
       const bar = await page.locator(".option").nth(1).locator(".vote-bar i").boundingBox();
       assert.ok(bar.width > PROJECTOR.viewport.width / 2 && bar.height > 30, JSON.stringify(bar));
     });
-  }));
+  }),
+);

@@ -88,7 +88,8 @@ test("a phone in its own lab hears that the room has moved on or ended, and retu
       await button(phone, "Return for your notes").click();
       assert.match(await download(phone, "Download notes"), /The paused holder[^]*Use a token\./);
     });
-  }));
+  }),
+);
 
 test("removing the first copy of a question does not give its votes to the second", () =>
   browser.visit(PROJECTOR, async (page) => {

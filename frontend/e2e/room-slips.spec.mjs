@@ -57,7 +57,8 @@ test("a double press neither closes a vote nor reveals it, and Back after a reve
         await pressUntilCue(page, remote, following);
       }
     });
-  }));
+  }),
+);
 
 test("a phone does not replay the steps that the projector fast-forwards through", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
@@ -73,7 +74,8 @@ test("a phone does not replay the steps that the projector fast-forwards through
       await sees(phone, "The job runs again");
       await phone.locator("#stage [aria-label*='key refund-7']").first().waitFor({ state: "attached" });
     });
-  }));
+  }),
+);
 
 test("a phone skips the animation that the presenter skips", () =>
   browser.visit({ ...PROJECTOR, reducedMotion: "no-preference" }, async (page) => {
@@ -140,4 +142,5 @@ test("a client that is waiting when the presenter reloads still gets its respons
     await page.reload();
     await pressUntilCue(page, remote, "announce the decision");
     await page.locator("#stage [aria-label*='to App: committed']").waitFor();
-  }));
+  }),
+);

@@ -60,7 +60,8 @@ test("a rehearsal's win does not count after a reset", WEEKLY, () =>
       await sees(page, "1 raised hand");
       await sees(page, "0 of 1 have solved it");
     });
-  }));
+  }),
+);
 
 test("after a handover, the projector still shows the totals, the challenge and the closing slide", () =>
   browser.visit(PROJECTOR, async (page) => {
@@ -109,7 +110,8 @@ test("after a handover, a question draws no focus ring on the projector", WEEKLY
       await sees(page, "Voting is closed");
       assert.equal(await page.locator("main :focus").count(), 0);
     });
-  }));
+  }),
+);
 
 test("the focus follows each screen that the presenter opens, so a screen reader announces it", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
@@ -138,4 +140,5 @@ test("the focus follows each screen that the presenter opens, so a screen reader
         "the focus on the step's heading",
       );
     });
-  }));
+  }),
+);

@@ -87,7 +87,8 @@ test("a cell of the table fills in after its run, keeps the focus, and survives 
     await system.button("Two-phase commit").click();
     await system.press("A clean abort", "no money moved");
     await system.button("A clean abort: found").waitFor();
-  }));
+  }),
+);
 
 test("Share copies a link that opens with its result in view, and offers Replay", () =>
   browser.visit({ ...PHONE, permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {

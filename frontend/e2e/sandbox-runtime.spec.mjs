@@ -261,7 +261,8 @@ test("a simulation that takes long shows its progress and the editor, and can be
     await press(page, "Cancel");
     await page.getByRole("alert").getByText("The run stopped. You canceled it.").waitFor();
     assert.equal(await page.getByText("Simulating…").count(), 0);
-  }));
+  }),
+);
 
 test("alarms that never stop end a simulation at its limit", WEEKLY, () =>
   browser.visit({}, async (page) => {

@@ -190,7 +190,8 @@ test("Space returns from a what-if that was chosen by keyboard, in either window
     await page.getByTestId("room").press("Enter");
     await returnsWithSpace(page);
     await returnsWithSpace(await openSpeakerWindow(page));
-  }));
+  }),
+);
 
 test("a press during a challenge's last animation finishes it", WEEKLY, () =>
   browser.visit({ ...PROJECTOR, reducedMotion: "no-preference" }, async (page) => {
@@ -202,7 +203,8 @@ test("a press during a challenge's last animation finishes it", WEEKLY, () =>
       await button(page, "Skip to the result").click();
       await button(page, after).waitFor();
     }
-  }));
+  }),
+);
 
 test("a released talk continues at its question, and answers a what-if from its closing slide", () =>
   browser.visit(PROJECTOR, async (page) => {

@@ -182,7 +182,8 @@ test("Change lesson works in Present mode, the remote names the reveal, and a la
       await sees(phone, "You have joined");
       assert.equal(await phone.getByTestId("room-notice").count(), 0);
     });
-  }));
+  }),
+);
 
 test("more tabs neither lock the presenter out nor vote twice, and the key leaves the screen", () =>
   browser.visit(PROJECTOR, async (page, context) => {

@@ -15,6 +15,8 @@ pub struct Editor {
     pub after: String,
     /// The clients that take the first steps of every run, in order.
     pub opening: Vec<String>,
+    /// What the calls that the learner may need return and throw. Code is in backticks.
+    pub calls: Vec<String>,
     /// Names the call to look at. Code is in backticks.
     pub hint: String,
     /// One for each of the question's options.

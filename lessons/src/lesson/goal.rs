@@ -28,9 +28,9 @@ pub struct Goal {
     /// The ID of each miss that has its own hint, and that hint.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub miss_hints: Vec<(String, String)>,
-    /// The name of each call in the clients' function, if the script has a model.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub job: Vec<String>,
+    /// The name of the first call in the clients' function, if the script has a model.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_call: Option<String>,
     /// The buttons of a puzzle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<MoveText>,
@@ -65,8 +65,8 @@ pub struct MoveText {
 impl Goal {
     /// Notes the job that the goal's variant has in `script`.
     pub fn with_job(self, script: &Script) -> Self {
-        let gaps = script.interpreters(&self.variant).into_iter().take(1).flat_map(|it| it.gaps());
-        Self { job: gaps.map(|gap| gap.call.to_string()).collect(), ..self }
+        let mut gaps = script.interpreters(&self.variant).into_iter().flat_map(|it| it.gaps());
+        Self { first_call: gaps.next().map(|gap| gap.call.to_string()), ..self }
     }
 
     /// Whether the goal replaces this step.

@@ -34,6 +34,7 @@ fn build(id: &str, directives: &[Directive], page: &Page) -> Result<Editor, Stri
             _ if editor.starter.is_empty() => return Err("start with @model FILE".to_owned()),
             "rules" => rules += &format!("rules {value}\n"),
             "opening" => editor.opening = directive.words(),
+            "call" => editor.calls.push(value.clone()),
             "hint" => set_once(&mut hint, value, HINT_CHARS_MAX)?,
             "suggest" => editor.suggestions.push(suggestion(value, &editor.before, page)?),
             _ => return Err(format!("@{name}: see docs/writing-a-lesson.md for its directives")),
@@ -44,7 +45,8 @@ fn build(id: &str, directives: &[Directive], page: &Page) -> Result<Editor, Stri
         editor.before.insert_str(0, "model\n");
         editor.after += &format!("end model\n{rules}");
     }
-    Ok(Editor { hint: hint.ok_or("add @hint")?, ..editor })
+    let hint = hint.filter(|_| !editor.calls.is_empty()).ok_or("add @call and @hint")?;
+    Ok(Editor { hint, ..editor })
 }
 
 /// A model's lines, and those from its first function through its last.

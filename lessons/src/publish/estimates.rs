@@ -50,7 +50,8 @@ pub(super) fn reader_minutes(
         if let Some(question) = step.prediction(variant).and_then(|it| prose.prediction(&it.id)) {
             texts.push(&question.question_html);
             // An editor has only a short label for each answer that the learner has not tried.
-            let shown = question.options.iter().filter(|it| it.right || !editors.contains(&&question.id));
+            let shown =
+                question.options.iter().filter(|it| it.right || !editors.contains(&&question.id));
             texts.extend(shown.map(|option| option.text_html.as_str()));
             let right = question.options.iter().filter(|option| option.right);
             texts.extend(right.map(|option| option.explanation_html.as_str()));

@@ -102,7 +102,8 @@ impl Selection {
     fn part_two(&self, full: &Lesson) -> Option<SecondHalf> {
         let (variant, steps) = self.steps.get(1)?;
         let start = SecondHalf { variant: variant.clone(), from: steps.first()?.clone() };
-        let is_kept = |then: &SecondHalf| then.variant == *variant && self.keeps(variant, &then.from);
+        let is_kept =
+            |then: &SecondHalf| then.variant == *variant && self.keeps(variant, &then.from);
         full.then.clone().filter(is_kept).or(Some(start))
     }
 

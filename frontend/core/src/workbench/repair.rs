@@ -3,6 +3,7 @@
 //! Invariant: a function wins by what it does, and never by its text. A suggestion is searched like any
 //! other code, and no code can change the lesson's clients, faults or rules.
 
+mod alone;
 #[cfg(test)]
 mod tests;
 mod verdict;
@@ -134,10 +135,12 @@ impl Repair {
     pub fn task(&self) -> String {
         let (script, quoted) = (&self.original, |title: &str| format!("“{}”", plain(title)));
         let rules = Vec::from_iter(script.stated_rules("").map(|rule| quoted(&rule.title)));
+        // The fix can make a call that other faults strike.
+        let fix = self.suggested(self.right_option()).unwrap_or_default();
         let heading = if rules.len() == 1 { "The rule" } else { "The rules" };
         format!(
             "As you type, a search attacks your function with {}. {heading}: {}.",
-            faults(script),
+            faults(&parse(&self.file(fix)).unwrap_or_default()),
             list(&rules)
         )
     }

@@ -31,6 +31,11 @@ pub fn of_answer(subject: &Subject, answer: &Answer) -> Report {
 
 /// The verdict above a diagram of the search's own run.
 pub fn beside_its_run(subject: &Subject, answer: &Answer) -> Report {
+    compared_with("the last version", subject, answer)
+}
+
+/// `earlier` names the version whose failure the search's run repeats.
+pub(super) fn compared_with(earlier: &str, subject: &Subject, answer: &Answer) -> Report {
     let survivor = answer.progress().filter(|it| !it.status.is_failure() && !it.steps.is_empty());
     let note = survivor.map(|run| {
         let mut faults = Vec::from_iter(run.cues.iter().filter_map(fault_name).map(str::to_owned));
@@ -38,13 +43,9 @@ pub fn beside_its_run(subject: &Subject, answer: &Answer) -> Report {
         match (&run.cues[..], &faults[..]) {
             ([], _) => "Below is a run without faults.".to_owned(),
             (_, []) => {
-                "Below, this version survives the order of events that broke the last version."
-                    .to_owned()
+                format!("Below, this version survives the order of events that broke {earlier}.")
             }
-            _ => format!(
-                "Below, this version survives what broke the last version: {}.",
-                list(&faults)
-            ),
+            _ => format!("Below, this version survives what broke {earlier}: {}.", list(&faults)),
         }
     });
     Report { note: note.unwrap_or_default(), ..of_answer(subject, answer) }

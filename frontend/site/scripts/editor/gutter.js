@@ -68,7 +68,9 @@ export function runGutter(onPause) {
      * @param {string} name
      */
     const mark = (line, name) =>
-      line === null || line > state.doc.lines ? [] : [Decoration.line({ class: name }).range(state.doc.line(line).from)];
+      line === null || line > state.doc.lines
+        ? []
+        : [Decoration.line({ class: name }).range(state.doc.line(line).from)];
     const all = [...changed.flatMap((line) => mark(line, "editor-changed")), ...mark(selected, "editor-selected")];
     return Decoration.set(all, true);
   });

@@ -4,6 +4,7 @@ mod attempt;
 mod card;
 mod figure;
 
+use frontend_core::simulation::Preview;
 use frontend_core::workbench::repair::Verdict;
 use leptos::prelude::*;
 
@@ -16,13 +17,19 @@ use crate::session::Session;
 pub(super) struct Judged {
     /// `None` until the learner has changed the function, so the step's own diagram stays until then.
     pub(super) verdict: RwSignal<Option<Verdict>>,
+    /// The latest run, which stays on the stage, dimmed, while the code has none.
+    run: RwSignal<Option<Preview>>,
     /// The line of the file that sent the request which is selected in the diagram.
     selected_line: RwSignal<Option<usize>>,
 }
 
 impl Judged {
     pub(super) fn provide() -> Self {
-        let judged = Self { verdict: RwSignal::new(None), selected_line: RwSignal::new(None) };
+        let judged = Self {
+            verdict: RwSignal::new(None),
+            run: RwSignal::new(None),
+            selected_line: RwSignal::new(None),
+        };
         provide_context(judged);
         judged
     }

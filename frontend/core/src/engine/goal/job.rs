@@ -59,7 +59,7 @@ struct Sent {
 impl JobGame {
     /// `None` unless the goal's clients run a model's function.
     pub(super) fn new(goal: &Goal) -> Option<Self> {
-        let call = Some(goal.job.first()?.clone());
+        let call = Some(goal.first_call.clone()?);
         let client = Client { call, is_working: false, is_paused: false };
         Some(Self {
             id: goal.id.clone(),
@@ -171,7 +171,7 @@ impl JobGame {
     async fn delay(&mut self, lab: &mut impl Lab) -> Result<(), String> {
         let (paused, ms) = match self.terms.delay {
             Delay::Days => ([A, B].map(|it| self.clients[it].is_working), THREE_DAYS_MS),
-            Delay::Pause | Delay::None => ([true, false], outlasting_ms(TTL_MS)),
+            Delay::Pause => ([true, false], outlasting_ms(TTL_MS)),
         };
         for client in [A, B].into_iter().filter(|it| paused[*it]) {
             self.clients[client].is_paused = true;

@@ -69,7 +69,10 @@ impl Conditions {
         let log = story.run_to_end().log();
         // Such a client has no later gap to stop in.
         let sends_once = |client: &NodeId| {
-            let own = log.events().skip_while(|it| it.kind.step().is_none()).filter(|it| it.node == *client);
+            let own = log
+                .events()
+                .skip_while(|it| it.kind.step().is_none())
+                .filter(|it| it.node == *client);
             own.filter(|it| matches!(it.kind, TraceKind::RequestSent { .. })).count() == 1
         };
         for TraceEvent { node, kind, .. } in log.events() {
@@ -89,7 +92,8 @@ impl Conditions {
                     }
                 }
                 TraceKind::Crashed { .. } | TraceKind::ClientPaused => {
-                    let stop = if is_early && !sends_once(node) { Fault::EarlyStop } else { Fault::Stop };
+                    let stop =
+                        if is_early && !sends_once(node) { Fault::EarlyStop } else { Fault::Stop };
                     found.faults.push(stop(Role::of(node)));
                 }
                 TraceKind::ReplyDropped { .. } => found.faults.push(Fault::LostResponse),

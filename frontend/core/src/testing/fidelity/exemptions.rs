@@ -39,7 +39,14 @@ pub(super) const ATTEMPTS: &[Exemption] = &[
     ),
     (&["lock-free-2:"], "Without a lock, the order of the requests is enough."),
     (
-        &["blocking-3:", "elapsed-3:", "expired-key-3:", "half-transfer-4:", "lock-free-3:", "swap:"],
+        &[
+            "blocking-3:",
+            "elapsed-3:",
+            "expired-key-3:",
+            "half-transfer-4:",
+            "lock-free-3:",
+            "swap:",
+        ],
         "The repair works, so its point is that the fault changes nothing.",
     ),
 ];

@@ -156,6 +156,36 @@ fn a_function_that_returns_early_swallows_errors_or_never_releases_loses() {
 }
 
 #[test]
+fn a_function_that_writes_the_expected_total_loses() {
+    for (id, total) in [("stale-write", 115), ("gap", 10), ("double-refund", 120)] {
+        let code = format!(
+            "async function adjust(amount: number) {{\n  await ledger.write(ROW, {total});\n}}"
+        );
+        let verdict = judge(&repair(id), &code);
+        assert!(verdict.has_failed(), "{id}");
+        assert!(
+            verdict.report.text.ends_with(&format!("but it leaves ${total}.")),
+            "{:?}",
+            verdict.report
+        );
+    }
+}
+
+#[test]
+fn a_client_that_keeps_starting_over_is_told_which_line_throws() {
+    for (id, edit, (call, code)) in [
+        ("double-refund", (", operation }", " }"), ("ledger.write", "conflict")),
+        ("expired-key", ("if (draft.status === WAITING)", ""), ("stripe.confirm", "duplicate")),
+    ] {
+        let repair = repair(id);
+        let function = edited(&repair, &[edit]);
+        let line = repair.first_line() + function.lines().position(|it| it.contains(call)).unwrap();
+        let text = judge(&repair, &function).report.text;
+        assert!(text.contains(&format!("Line {line} has thrown `{code}`")), "{text}");
+    }
+}
+
+#[test]
 fn the_first_lessons_fix_loses_to_the_second_lessons_bug_without_its_opening() {
     let mut first = repair("stale-write");
     first.editor.opening.clear();

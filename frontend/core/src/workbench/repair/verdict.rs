@@ -1,8 +1,8 @@
 //! Decides whether a learner's function has won, and says why beside a run.
 
 use lessons::lesson::{Attempts, Lesson};
-use protocol::ids::{Label, ObjectKind};
-use protocol::trace::TraceKind;
+use protocol::ids::ObjectKind;
+use protocol::trace::{JobTurn, TraceKind};
 use script::search::Status;
 use script::{Mistake, parse};
 
@@ -26,7 +26,7 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    fn without_run(report: Report) -> Self {
+    pub(super) fn without_run(report: Report) -> Self {
         Self { report, run: None, script: None }
     }
 
@@ -54,6 +54,37 @@ impl Verdict {
         let line = gutter::line_of(&parse(text).ok()?, "", &self.run.as_ref()?.log, index)?;
         Some(Files::of(text).locate(line).1)
     }
+
+    /// The request that threw in the last attempt that a client has given up. The diagram doesn't show
+    /// that, because to a provider, a second confirmation is a harmless duplicate.
+    fn last_error(&self, log: &Playback) -> Option<String> {
+        let is_retry = |index: &usize| {
+            matches!(log.at(*index).kind, TraceKind::JobMoved { turn: JobTurn::Retries, .. })
+        };
+        let end = (0..log.len()).rfind(is_retry)?;
+        let client = &log.at(end).node;
+        let own = (0..end).rev().filter(|index| log.at(*index).node == *client);
+        own.take_while(|index| !is_retry(index)).find_map(|index| {
+            let TraceKind::ReplyReceived { outcome, .. } = &log.at(index).kind else { return None };
+            let request = &log.at(index).request;
+            let operation = log.events().find_map(|event| match &event.kind {
+                TraceKind::RequestSent { operation, .. } if event.request == *request => {
+                    Some(operation)
+                }
+                _ => None,
+            })?;
+            let has_thrown = match operation.as_str() {
+                "acquire" | "release" | "lock" | "unlock" => false,
+                "confirm" => !outcome.is_success() || outcome.as_str() == "duplicate",
+                _ => !outcome.is_success(),
+            };
+            let line = self.line_of(index).filter(|_| has_thrown)?;
+            Some(format!(
+                "Line {line} has thrown `{outcome}`, and {} has started over.",
+                client.name()
+            ))
+        })
+    }
 }
 
 impl Repair {
@@ -68,9 +99,11 @@ impl Repair {
 
     /// `answer` is the search's latest for `subject`, which has `code`.
     pub fn verdict(&self, code: &str, subject: &Subject, answer: &Answer) -> Verdict {
-        let report = verdict::beside_its_run(subject, answer);
+        let report = verdict::compared_with("the original", subject, answer);
         let report = match answer.status() {
-            Some(Status::Holds) if let Some(verdict) = self.keeps_lease(subject) => return verdict,
+            Some(Status::Holds) if let Some(verdict) = self.verdict_alone(subject) => {
+                return verdict;
+            }
             Some(Status::Holds) => self.win(code, subject, report),
             Some(Status::Broken | Status::Stuck) => {
                 let html = self.option_with(code).map(|it| self.explanation(it));
@@ -78,7 +111,17 @@ impl Repair {
             }
             _ => report,
         };
-        self.with_run(report, subject, answer.steps())
+        let mut verdict = self.with_run(report, subject, answer.steps());
+        match (answer.status(), &verdict.run) {
+            (Some(Status::Stuck), Some(run)) if let Some(error) = verdict.last_error(&run.log) => {
+                verdict.report.text = format!("{} {error}", verdict.report.text);
+            }
+            (Some(Status::Holds), Some(run)) if run.snapshot.emphasis.has_harm() => {
+                verdict.report.next = "These rules still allow the damage below.".to_owned();
+            }
+            _ => {}
+        }
+        verdict
     }
 
     /// The scripted run of an option that changes a server. It is always a wrong one.
@@ -116,7 +159,7 @@ impl Repair {
         let right = self.right_option();
         let (headline, lead) = match self.option_with(code) == Some(right) {
             true => ("✓ This fix holds", ""),
-            false => ("✓ Your fix holds", "The lesson continues with its own: "),
+            false => ("✓ Your fix holds", "The next steps run the lesson's fix: "),
         };
         let opening = match self.editor.opening.as_slice() {
             [] => String::new(),
@@ -130,22 +173,7 @@ impl Repair {
         }
     }
 
-    /// A function that never releases its lease can meet every rule, because the lease expires. But every
-    /// other client then waits for the whole TTL.
-    fn keeps_lease(&self, subject: &Subject) -> Option<Verdict> {
-        let verdict = |client: &Label| {
-            let steps = format!("step alone \"{client} runs alone\"\n  {client} continue\n");
-            let text = "The rules hold, but even without a fault, the next client has to wait until that \
-                        lease expires. Release it in a `finally` block.";
-            let report =
-                Report::new(Tone::Harm, format!("{client} never releases its lease."), text);
-            let verdict = self.with_run(report, subject, &steps);
-            verdict.run.as_ref().is_some_and(|run| is_lease_held(&run.log)).then_some(verdict)
-        };
-        self.original.interpreters("").into_iter().find_map(|it| verdict(it.client))
-    }
-
-    fn with_run(&self, report: Report, subject: &Subject, steps: &str) -> Verdict {
+    pub(super) fn with_run(&self, report: Report, subject: &Subject, steps: &str) -> Verdict {
         let script = (!steps.is_empty()).then(|| subject.with_run(steps));
         let mut run = script.as_ref().and_then(|text| printout::preview(text, ""));
         if let Some(Preview { log, snapshot, caption }) = &mut run {
@@ -158,6 +186,9 @@ impl Repair {
             *caption = match caption::cause_of_run(log, &snapshot.emphasis.names) {
                 Some(cause) if report.tone == Tone::Harm => cause,
                 _ if snapshot.emphasis.has_harm() => std::mem::take(caption),
+                _ if report.tone == Tone::Harm => {
+                    "No rule is broken, but the job can't end as it should.".to_owned()
+                }
                 _ => "No rule is broken in this run.".to_owned(),
             };
         }
@@ -171,13 +202,4 @@ fn shows_token(log: &Playback) -> bool {
         matches!(&event.kind, TraceKind::RequestSent { to, params, .. }
             if to.object_kind() == Some(ObjectKind::Resource) && params.token.is_some_and(|it| it.get() > 0))
     })
-}
-
-fn is_lease_held(log: &Playback) -> bool {
-    let change = |kind: &TraceKind| match kind {
-        TraceKind::LeaseGranted { .. } => 1,
-        TraceKind::LeaseReleased { .. } | TraceKind::LeaseExpired { .. } => -1,
-        _ => 0,
-    };
-    log.events().map(|event| change(&event.kind)).sum::<i32>() > 0
 }

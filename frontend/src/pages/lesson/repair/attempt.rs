@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use frontend_core::documents::Drafts;
-use frontend_core::workbench::findings::{Answer, Findings, Subject};
+use frontend_core::workbench::findings::{Answer, Failure, Findings, Subject};
 use frontend_core::workbench::repair::{Repair, Verdict};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -13,6 +13,7 @@ use lessons::catalog::short::full_slug;
 use lessons::lesson::Lesson;
 use script::Mistake;
 
+use super::Judged;
 use crate::browser::storage;
 use crate::client::search;
 use crate::components::code_mirror::Listener;
@@ -57,12 +58,12 @@ impl Listener for Attempt {
 }
 
 impl Attempt {
-    /// Keeps `verdict` up to date until the page turns.
+    /// Keeps `judged` up to date until the page turns.
     pub(super) fn start(
         session: Session,
         lesson: Arc<Lesson>,
         repair: Repair,
-        verdict: RwSignal<Option<Verdict>>,
+        judged: Judged,
     ) -> Self {
         let stored = storage::drafts(full_slug(&lesson.entry.slug)).remove(&repair.question.id);
         let drafts = stored.unwrap_or_default();
@@ -86,36 +87,43 @@ impl Attempt {
             findings: RwSignal::default(),
             rest_timer: StoredValue::new_local(None),
         };
-        attempt.keep_searching();
-        attempt.keep_judging(session, verdict);
-        on_cleanup(move || _ = verdict.try_set(None));
+        attempt.keep_searching(judged);
+        attempt.keep_judging(session, judged);
+        on_cleanup(move || _ = (judged.verdict.try_set(None), judged.run.try_set(None)));
         attempt
     }
 
     /// The starter comes first, so that a fix is shown under the faults that broke it.
-    fn keep_searching(self) {
+    fn keep_searching(self, judged: Judged) {
         let starter =
             RwSignal::new(self.repair.with_value(|it| it.subject(&it.editor.starter).ok()));
         let next = Memo::new(move |_| {
             let own = || self.checked.get()?.ok().filter(|it| self.findings.read().awaits(it));
             starter.get().or_else(own)
         });
+        let failure = StoredValue::new(None);
         let request = move |subject: &Subject| {
-            self.repair.read_value().request(subject, self.findings.read().failure.as_ref())
+            self.repair.read_value().request(subject, failure.read_value().as_ref())
         };
-        let receive = move |subject, answer: Answer| {
-            if answer.is_final() {
-                starter.set(None);
+        let receive = move |subject: Subject, answer: Answer| {
+            if !answer.is_final() || starter.read_untracked().is_none() {
+                self.findings.write().receive(subject, answer);
+                return;
             }
-            self.findings.write().receive(subject, answer);
+            let repair = self.repair.read_value();
+            judged.run.set(repair.verdict(&repair.editor.starter, &subject, &answer).run);
+            failure
+                .set_value(answer.progress().map(|it| Failure { subject, progress: it.clone() }));
+            starter.set(None);
         };
         search::follow(next, request, receive);
     }
 
-    fn keep_judging(self, session: Session, shown: RwSignal<Option<Verdict>>) {
+    fn keep_judging(self, session: Session, Judged { verdict: shown, run, .. }: Judged) {
         Effect::new(move |_| {
             let verdict = self.verdict();
             let answer = verdict.as_ref().and_then(|it| untrack(|| self.answer(it)));
+            verdict.iter().flat_map(|it| it.run.clone()).for_each(|it| run.set(Some(it)));
             shown.set(verdict);
             answer.into_iter().for_each(|option| untrack(|| session.answer(option)));
         });

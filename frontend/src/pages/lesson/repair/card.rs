@@ -24,7 +24,7 @@ pub(super) fn view(session: Session, question: &str) -> Option<AnyView> {
     let (lesson, judged) = (use_context::<Arc<Lesson>>()?, use_context::<Judged>()?);
     let repair = Repair::new(&lesson, question)?;
     let (prompt, task) = (repair.question.question_html.clone(), repair.task());
-    let attempt = Attempt::start(session, lesson, repair, judged.verdict);
+    let attempt = Attempt::start(session, lesson, repair, judged);
     let view = view! {
         <section class="repair" aria-label="Your fix" data-testid="repair">
             <h2 inner_html=prompt></h2>
@@ -118,12 +118,13 @@ fn editor(attempt: Attempt, judged: Judged) -> AnyView {
     .into_any()
 }
 
-/// The hint, the rest of the file, and a link that opens all of it in the sandbox.
+/// The calls, the hint, the rest of the file, and a link that opens all of it in the sandbox.
 fn help(attempt: Attempt) -> AnyView {
     let editor = attempt.repair.read_value().editor.clone();
     let fixed = format!("{}// {TITLE}\n{}", editor.before, editor.after);
     let listing =
         Listing::new("The rest of the file", fixed.lines().map(Line::of_pseudocode).collect());
+    let calls = editor.calls.iter().map(|call| view! { <li>{with_code(call)}</li> });
     let url = RwSignal::new(None);
     Effect::new(move |_| {
         let code = attempt.code.get();
@@ -137,6 +138,7 @@ fn help(attempt: Attempt) -> AnyView {
     });
     view! {
         <div class="repair-help">
+            <details><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
             <details><summary>"Hint"</summary><p>{with_code(&editor.hint)}</p></details>
             <details><summary>"Objects and rules"</summary>{code::still(listing)}</details>
             <a href=url target="_blank" hidden=move || url.read().is_none()>"Open in the sandbox"</a>

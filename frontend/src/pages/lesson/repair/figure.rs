@@ -1,6 +1,5 @@
 //! The verdict on a learner's code, above the run that shows it.
 
-use frontend_core::simulation::Preview;
 use frontend_core::stage::Scene;
 use frontend_core::workbench::repair::Verdict;
 use leptos::prelude::*;
@@ -12,16 +11,11 @@ use crate::components::stage::report::report;
 use crate::pages::lesson::preview;
 
 pub(super) fn view() -> Option<AnyView> {
-    let Judged { verdict, selected_line } = use_context()?;
+    let Judged { verdict, run, selected_line } = use_context()?;
     let scene = move || Scene::<()> {
         report: verdict.read().as_ref().map(|it| it.report.clone()).unwrap_or_default(),
         ..Scene::of_controls(Vec::new())
     };
-    // While the code has no run, the last one stays, dimmed.
-    let run = RwSignal::new(None::<Preview>);
-    Effect::new(move |_| {
-        verdict.read().iter().flat_map(|it| it.run.clone()).for_each(|it| run.set(Some(it)))
-    });
     let has_run = Memo::new(move |_| run.read().is_some());
     let is_stale = move || verdict.read().as_ref().is_none_or(|it| it.run.is_none());
     let selected = RwSignal::new(None);
@@ -31,8 +25,10 @@ pub(super) fn view() -> Option<AnyView> {
     });
     on_cleanup(move || _ = selected_line.try_set(None));
     let diagram = move || {
-        let latest = Signal::derive(move || run.get().expect("a run is only ever replaced"));
-        has_run.get().then(|| untrack(|| preview::diagram(latest)))
+        let first = has_run.get().then(|| run.get_untracked())??;
+        Some(untrack(|| {
+            preview::diagram(Signal::derive(move || run.get().unwrap_or_else(|| first.clone())))
+        }))
     };
     let is_pending = move || verdict.read().as_ref().is_some_and(Verdict::is_pending).to_string();
     let view = view! {

@@ -62,9 +62,7 @@ impl JobGame {
         match self.terms.delay {
             Delay::Days => Control::new("Wait three days", Choice::Expire)
                 .enabled_if(!self.has_waited && self.has_begun(A)),
-            Delay::Pause | Delay::None => {
-                pause.with_detail("past TTL").enabled_if(self.is_held_by_a())
-            }
+            Delay::Pause => pause.with_detail("past TTL").enabled_if(self.is_held_by_a()),
         }
     }
 
@@ -89,9 +87,7 @@ impl JobGame {
                 "Three days pass. A paused client doesn't notice, and continues where it was."
             }
             Delay::Days => "Three days pass before the queue runs the job again.",
-            Delay::Pause | Delay::None => {
-                "A's lease has expired, and A doesn't know. The lock is free."
-            }
+            Delay::Pause => "A's lease has expired, and A doesn't know. The lock is free.",
         }
     }
 

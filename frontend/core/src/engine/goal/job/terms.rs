@@ -14,7 +14,6 @@ pub(super) struct Terms {
 /// How the learner can let time pass, once.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Delay {
-    None,
     /// A pauses for longer than its lease lasts.
     Pause,
     /// Every client in the middle of its job pauses, until a provider has forgotten its keys.
@@ -25,7 +24,7 @@ pub(super) enum Delay {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Losses {
     None,
-    /// Any, and B takes no part.
+    /// Any. B takes no part, and no time passes.
     OfLoneClient,
     /// Any but the lock service's, whose loss would only make both clients wait for the TTL.
     OutsideLock,
@@ -48,8 +47,8 @@ impl Terms {
             "pay-twice" => Self {
                 victim: None,
                 wins_by_second_write: true,
-                delay: Delay::None,
                 losses: Losses::OfLoneClient,
+                ..DEPOSIT
             },
             "charge-twice" => INVOICE,
             "outwait-key" => Self { delay: Delay::Days, ..INVOICE },
