@@ -8,7 +8,7 @@ import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { GOALS, play, playLesson } from "./goals.mjs";
 import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
+import { LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();

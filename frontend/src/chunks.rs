@@ -8,12 +8,14 @@
 //! | `running` | the home page's running system |
 //! | `lesson` | the lesson page, as far as a first step needs it |
 //! | `panels` | a lesson's goals, questions and pictures; the dock's tabs, faults, dialogs and exports |
-//! | `repair` | the editor of a lesson's repair, and its verdict |
 //! | `simulator` | the simulator, the experiments in prose, and the running system's links and sliders |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
-//! | `compiler` | the TypeScript compiler, for pages that take a user's model |
+//! | `compiler` | the TypeScript compiler, for pages that take a user's model; a lesson's editor |
+//!
+//! Prefer one of these to a new chunk, which splits the shared files further. They then compress worse,
+//! which costs every page about 25 kB.
 //!
 //! A development build is one file, so loading always succeeds.
 

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use script::compiler::{install, is_installed};
+use script::compiler::is_installed;
 use script::{Script, ScriptError, needs_compiler};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::chunks::{LoadError, Render, load, when_loaded};
+use crate::chunks::{Render, load, when_loaded};
 
 thread_local! {
     static INSTALLED: ArcTrigger = ArcTrigger::new();
@@ -15,15 +15,17 @@ thread_local! {
 
 /// Loads the compiler. If that fails, the page still works, and a model's error says what to do.
 pub(crate) async fn load() {
-    _ = try_load().await;
+    if !is_installed()
+        && let Ok(install) = load!(compiler, install => fn()).await
+    {
+        install();
+    }
 }
 
-async fn try_load() -> Result<(), LoadError> {
-    if !is_installed() {
-        load!(compiler, install => fn()).await?();
-        INSTALLED.with(ArcTrigger::notify);
-    }
-    Ok(())
+/// Call it only from the `compiler` chunk, or the caller's chunk gets the whole compiler.
+pub(crate) fn install() {
+    script::compiler::install();
+    INSTALLED.with(ArcTrigger::notify);
 }
 
 /// Loads the compiler, if a script needs it.
@@ -44,14 +46,6 @@ pub(crate) fn before(view: impl Fn() -> AnyView + Clone + 'static) -> AnyView {
             load().await;
             Ok(Box::new(view) as Render)
         })
-    }))
-}
-
-/// Like [`before`], for a view that is useless without the compiler. A failed download offers a retry.
-pub(crate) fn required(view: impl Fn() -> AnyView + Clone + 'static) -> AnyView {
-    when_loaded(Rc::new(move || {
-        let view = view.clone();
-        Box::pin(async move { try_load().await.map(|()| Box::new(view) as Render) })
     }))
 }
 

@@ -214,6 +214,7 @@ mod tests {
             finished: vec!["strict".into()],
             answers: [("wakes".into(), 1)].into(),
             best: vec!["a".into()],
+            code: serde_json::from_str(r#"{"gap": {"shown": "b", "own": ["a", "b"]}}"#).unwrap(),
         };
         let lessons = BTreeMap::from([("the-fence".to_owned(), entry)]);
         let text = to_json(&lessons);

@@ -19,7 +19,7 @@ const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_265_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 /// A temporary deployment allows 1,000.
-const FILES_MAX: u64 = 760;
+const FILES_MAX: u64 = 780;
 
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 

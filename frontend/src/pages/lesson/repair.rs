@@ -36,16 +36,16 @@ impl Judged {
 }
 
 pub(super) fn card(session: Session, question: String) -> AnyView {
-    let content = compiler::required(move || {
-        let question = question.clone();
-        lazy_view!(repair, |session: Session, question: String| card::view(session, &question))
+    let content = lazy_view!(compiler, |session: Session, question: String| {
+        compiler::install();
+        card::view(session, &question)
     });
     view! { <div id=super::next::QUESTION class="repair-place" tabindex="-1">{content}</div> }
         .into_any()
 }
 
 pub(super) fn figure() -> AnyView {
-    let content = lazy_view!(repair, || figure::view());
+    let content = lazy_view!(compiler, || figure::view());
     view! { <section class="figure attempt judged" id="stage" aria-label="Simulated run of the fix">{content}</section> }
         .into_any()
 }

@@ -4,7 +4,6 @@ const lock = lease();
 const invoice = row({ paid: false });
 const stripe = provider();
 const TTL = 30 * SECONDS;
-const key = "invoice-7";
 
 async function bill() {
   const token = await lock.acquire(TTL);

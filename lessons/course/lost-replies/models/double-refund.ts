@@ -5,7 +5,6 @@ const lock = lease();
 const ledger = resource({ balance: 100 });
 const ROW = "balance";
 const TTL = 30 * SECONDS;
-const refundId = "refund-7";
 
 async function adjust(amount: number) {
   const token = await lock.acquire(TTL);

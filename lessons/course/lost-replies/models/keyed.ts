@@ -1,4 +1,4 @@
-import { SECONDS, clients, lease, resource } from "fencepost";
+import { SECONDS, clients, lease, resource, rule } from "fencepost";
 
 const jobLock = lease();
 const lock = jobLock;
@@ -22,3 +22,5 @@ async function adjust(id: string,
 }
 
 clients({ A: () => adjust("refund-7", 20) });
+rule("One refund", () => ledger.balance <= 120);
+rule("The refund is paid", () => ledger.balance >= 120, { atEnd: true });

@@ -1,7 +1,7 @@
 import { SECONDS, clients, lease, resource } from "fencepost";
 
 const lock = lease();
-const ledger = resource({ balance: 100 }, { fenced: true });
+const ledger = resource({ balance: 0 }, { fenced: true });
 const ROW = "balance";
 const TTL = 30 * SECONDS;
 const refundId = "refund-7";

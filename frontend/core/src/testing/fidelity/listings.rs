@@ -20,8 +20,8 @@ use crate::engine::job::is_model_of;
 pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) -> Value {
     let (log, mut step, mut events) = (run.log(), None, Vec::new());
     let Story { lesson, script, variant, .. } = run.story;
-    let running =
-        lesson.listings.iter().find(|it| is_model_of(it, script, variant)).map(|it| &it.id);
+    let running = lesson.listings.iter().filter(|it| is_model_of(it, script, variant));
+    let running = Vec::from_iter(running.map(|it| &it.id));
     for (index, event) in log.events().enumerate() {
         if let Some(id) = event.kind.step() {
             step = run.story.lesson.focus.iter().find(|step| step.step == id).or(open);
@@ -35,7 +35,7 @@ pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) ->
             fields["time"] = (log.time_ms(index) - log.time_ms(0)).into();
             fields["step"] = json!(step.map(|step| &step.step));
             let shown = step.into_iter().flat_map(|step| &step.listings);
-            fields["shown"] = json!(Vec::from_iter(shown.filter(|id| Some(*id) != running)));
+            fields["shown"] = json!(Vec::from_iter(shown.filter(|id| !running.contains(id))));
             (fields["body"], fields["reply"]) = (body, json!(is_received.then_some(reply)));
             events.push(fields);
         }

@@ -86,7 +86,7 @@ const SWAP_IN_A_LOOP: &str = r#"async function adjust(amount: number) {
 
 const KEY_ALONE: &str = r#"async function adjust(amount: number) {
   const { value } = await ledger.read(ROW);
-  await ledger.write(ROW, value + amount, { key: refundId, operation: "refund" });
+  await ledger.write(ROW, value + amount, { key: "refund-7", operation: "refund" });
 }"#;
 
 const KEY_WITHOUT_A_LOCK: &str = r#"async function bill() {
