@@ -58,7 +58,9 @@ test("a double click skips no question, confirms no dialog and leaves no lesson"
     const lesson = new LessonPage(page);
     await lesson.openAt(LOST_DEPOSIT);
     await lesson.showMe();
-    await doubleClick(lesson.next, button(page, "Skip and show me"));
+    await doubleClick(lesson.next, button(page, "Show me"));
+    await lesson.asked();
+    assert.ok(await lesson.offersScript());
     await page.getByTestId("more").click();
     await doubleClick(button(page, "Start over"), button(page.getByRole("dialog"), "Start over"));
     await page.keyboard.press("Escape");

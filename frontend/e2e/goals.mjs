@@ -64,7 +64,8 @@ export async function playLesson(lesson, slug) {
   const won = [];
   await lesson.open(slug);
   while (!(await lesson.debrief.isVisible())) {
-    await ((await lesson.isAsked()) ? lesson.advance() : lesson.goOn());
+    const isOpen = (await lesson.isAsked()) || (await lesson.offersScript());
+    await (isOpen ? lesson.advance() : lesson.goOn());
     const title = (await lesson.heading()).replace(/\s+/g, " ");
     const goal = goals.find((it) => it.title === title);
     if (goal) {
