@@ -58,7 +58,7 @@ test("an unsupported browser gets the text and a notice, and no lab", () =>
     await page.getByRole("heading", { level: 1 }).waitFor();
     await page.goto("/");
     await notice.waitFor();
-    await page.getByText("a lock with a TTL").waitFor();
+    await page.getByText("each under a lease").waitFor();
     assert.equal(await page.getByRole("main").getByRole("button").count(), 0);
   }));
 
