@@ -69,7 +69,7 @@ test("the rows and the cards follow the browser's font size", () =>
     await session.send("Page.setFontSizes", { fontSizes: { standard: 24 } });
     const system = new RunningPage(page);
     await system.open();
-    await system.press("Show me", "is lost");
+    await system.loseDeposit();
     assert.deepEqual(await page.evaluate(smallText, 18), []);
     assert.deepEqual(await page.evaluate(flaws, DRAWING), []);
     const row = await system.diagram.getByRole("button", { name: /^A to Ledger: write/ }).boundingBox();

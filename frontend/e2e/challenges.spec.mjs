@@ -5,12 +5,14 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { assertAccessible, browserForTests } from "./pages.mjs";
+import { editorOf } from "./sandbox-page.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
 const FIRST = "/challenges/lose-an-update";
 const PHONE = { viewport: { width: 390, height: 844 } };
 const [A, B, EXPIRE] = [/^(Step|Resume) A/, "Step B", "Pause A"];
 const ATTACK = [A, EXPIRE, B, B, B, A];
+const REPLAY = "Replay your attack on our fix";
 /** Ten times the targets, because tests may run a development build on a busy machine. */
 const LIMITS_MS = { move: 1_000, hint: 10_000, verdict: 10_000 };
 
@@ -50,19 +52,14 @@ test("a learner breaks a challenge, sees it confirmed live, and fixes it", (t) =
     await assertAccessible(page, "a win");
 
     await button(page, "Now fix it").click();
-    const fixes = button(page, "Check this fix");
-    await fixes.first().waitFor();
-    const verdicts = [];
-    for (let index = 0, n = await fixes.count(); index < n; index++) {
-      times.verdict.push(await timeClick(fixes.nth(index), "broke it in|This fix holds"));
-      verdicts.push(await page.getByTestId("verdict").innerText());
-      if (verdicts[index].includes("broke it"))
-        await page.getByTestId("counterexample").getByRole("button").first().click();
-      await page.goBack();
-    }
-    const right = verdicts.findIndex((text) => /no attack in [\d,]+ states/.test(text));
-    assert.equal(verdicts.filter((text) => text.includes("broke it")).length, verdicts.length - 1);
-    await fixes.nth(right).click();
+    await button(page, "Check the clock").click();
+    await page.getByTestId("repair-verdict").getByText("breaks “B's deposit survives”").waitFor();
+    const editor = editorOf(page);
+    await button(page, "Reset").click();
+    await editor.fill((await editor.inputValue()).replace("+ amount)", "+ amount, { version: old.version })"));
+    await sees(page, "Your fix holds");
+    await assertAccessible(page, "a written fix");
+    times.verdict.push(await timeClick(button(page, REPLAY), "This fix holds"));
     await sees(page, "Your attack is stopped at move 6: The ledger rejects A's token 1");
     await button(page, "Attack it yourself").click();
     await page.reload();
@@ -140,11 +137,28 @@ test("no press turns another player's link into progress", () =>
     await page.goto(`${FIRST}#moves=a.expire.b.b.b.a`);
     await button(page, "Undo").click();
     await page.reload();
-    for (const name of [A, "Now fix it", "Back to your attack", "2 Fix it", "Check this fix: Number the turns"]) {
+    for (const name of [A, "Now fix it", "Back to your attack", "2 Fix it", "Number the turns", REPLAY]) {
       await button(page, name).click();
     }
     await sees(page, "The attack is stopped at move 6");
-    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ["fencepost.code.lose-an-update"]);
+  }));
+
+test("a challenge without a function has a list of fixes, of which the model checker breaks all but one", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/challenges/overdraw-alice#fix=");
+    const fixes = button(page, "Check this fix");
+    await fixes.first().waitFor();
+    const verdicts = [];
+    for (let index = 0, n = await fixes.count(); index < n; index++) {
+      await timeClick(fixes.nth(index), "broke it in|This fix holds");
+      verdicts.push(await page.getByTestId("verdict").innerText());
+      if (verdicts[index].includes("broke it"))
+        await page.getByTestId("counterexample").getByRole("button").first().click();
+      await page.goBack();
+    }
+    assert.equal(verdicts.filter((text) => /no attack in [\d,]+ states/.test(text)).length, 1);
+    assert.equal(verdicts.filter((text) => text.includes("broke it")).length, verdicts.length - 1);
   }));
 
 test("a score link hides the solution, and the last fix leads to the ending", () =>
@@ -169,7 +183,7 @@ test("a score link hides the solution, and the last fix leads to the ending", ()
     await page.goto(link);
     await sees(page, "needed 7 moves. Can you beat that?");
 
-    for (const name of ["2 Fix it", "Check this fix: Number the turns"]) await button(page, name).click();
+    for (const name of ["2 Fix it", "Number the turns", REPLAY]) await button(page, name).click();
     await sees(page, "Your attack is stopped at move 7");
     await page.getByRole("link", { name: "See your results" }).click();
     await sees(page, "You broke and fixed every challenge");
@@ -180,7 +194,7 @@ test("a score link hides the solution, and the last fix leads to the ending", ()
 test("on a phone, the first fix and each verdict are on the first screen", () =>
   browser.visit({ viewport: { width: 390, height: 664 } }, async (page) => {
     for (const [fix, text] of [
-      ["", "Check this fix"],
+      ["", "A fresh ID"],
       ["new-key", "This fix fails"],
       ["same-key", "found no attack on this fix"],
     ]) {

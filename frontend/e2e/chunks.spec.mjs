@@ -46,12 +46,11 @@ test("a page downloads only the wasm that it preloads, which its size budget cou
   }),
 );
 
-test("the tabs and Show me need no simulator, and a link waits for it", options, () =>
+test("the tabs and their faults need no simulator, and a link waits for it", options, () =>
   browser.visit({ networkErrors: ["ERR_FAILED", "chunk"] }, async (page) => {
     const [system, allow] = [new RunningPage(page), await block(page, "simulator")];
     await system.open();
-    await system.press("Fencing token", "stale token");
-    await system.press("Show me", "rejects A's stale write");
+    await system.sendStaleToken();
     await system.says("This result has no suggestion");
     await page.reload();
     await page.getByText("The simulator failed to load").waitFor();

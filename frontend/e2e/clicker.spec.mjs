@@ -202,7 +202,7 @@ test("a question about a listing shows all of it, and a scenario without steps s
     const lesson = new LessonPage(page);
     await lesson.ready();
     await page.keyboard.press("PageDown");
-    await sees(page, "six pull requests are waiting");
+    await sees(page, "several pull requests are waiting");
     await lesson.ready();
     await lesson.ask();
     const [listing] = await measure(page, "main .text pre");

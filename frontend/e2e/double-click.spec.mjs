@@ -45,12 +45,14 @@ test("a double click or tap plays one move", () =>
 test("a double click picks no fix", () =>
   browser.visit({}, async (page) => {
     await page.goto("/challenges/lose-an-update#moves=a.expire.b.b.b.a");
+    await doubleClick(button(page, "Now fix it"), button(page, "Number the turns"));
+    assert.equal(await button(page, "Number the turns").getAttribute("aria-pressed"), "false");
+
+    await page.goto("/challenges/overdraw-alice#fix=");
     const fixes = button(page, "Check this fix");
-    for (const name of ["Now fix it", "Try another fix"]) {
-      await doubleClick(button(page, name), fixes.last());
-      assert.equal(await fixes.count(), 3);
-      await fixes.first().click();
-    }
+    await fixes.first().click();
+    await doubleClick(button(page, "All fixes"), fixes.last());
+    assert.equal(await page.evaluate(() => location.hash), "#fix=");
   }));
 
 test("a double click skips no question, confirms no dialog and leaves no lesson", () =>
@@ -86,7 +88,7 @@ test("a double click selects none of the text that replaces its button", () =>
     await page.clock.install();
     await new RunningPage(page).open();
     await page.clock.pauseAt(Date.now() + 60_000);
-    await button(page, "Show me").click();
+    await button(page, "Pause a client").click();
     const { x, y } = await page.getByRole("heading", { level: 1 }).boundingBox();
     await page.mouse.move(x + 10, y + 10);
     await page.mouse.down({ clickCount: 2 });

@@ -73,8 +73,7 @@ test("a request that is resent in the running system is in its link", () =>
   browser.visit(LAPTOP, async (page) => {
     const system = new RunningPage(page);
     await system.open();
-    await system.press("Fencing token", "stale token");
-    await system.press("Show me", "rejects A's stale write");
+    await system.sendStaleToken();
     await resendStaleWrite(page);
     await resentWrite(page);
     await page.goto(await sharedLink(page));

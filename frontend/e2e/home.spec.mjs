@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { HomePage, LessonPage, browserForTests } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
+import { RunningPage } from "./running-page.mjs";
 import { editorOf } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
@@ -36,8 +37,10 @@ test("the first lesson starts at its fix for a visitor who has lost the deposit,
     const [home, lesson] = [new HomePage(page), new LessonPage(page)];
     const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
     const loss = page.getByRole("region", { name: "Outcome" }).and(page.locator("[data-tone=harm]"));
-    await home.open();
+    await new RunningPage(page).open("/lab");
     await press("Show me");
+    await loss.waitFor();
+    await page.goto(`/${new URL(page.url()).hash}`);
     await loss.waitFor();
     await lesson.open(HOLDER.slug);
     await page.getByRole("link", { name: "Go straight to the fix" }).waitFor();

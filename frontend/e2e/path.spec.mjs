@@ -87,7 +87,7 @@ test("Continue leads through a challenge, which can be skipped or solved", () =>
     await page.getByRole("button", { name: "Go back 1 move" }).click();
     await move([b, a, a]);
     await page.getByRole("button", { name: "2 Fix it", disabled: false }).click();
-    await page.getByRole("button", { name: /Check this fix: Renew only/ }).click();
+    await page.getByRole("button", { name: "Fix the lock service" }).click();
     await page.getByRole("link", { name: "Continue the one-hour path" }).click();
     await page.waitForURL(`/lessons/${EARLIER[2]}`);
   }));

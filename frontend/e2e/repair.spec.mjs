@@ -141,3 +141,22 @@ for (const [slug, step, variant, fix] of sweep(ON_THE_PATH)) {
       await lesson.goOn();
     }));
 }
+
+test("a crashed coordinator stays down until its restart, and the run that breaks a fix is played", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    const diagram = page.getByRole("region", { name: "Diagram" });
+    await page.goto("/lessons/two-accounts-one-decision?rules=written&step=halfway");
+    await page.getByRole("button", { name: "Crash the coordinator before it tells Bob" }).click();
+    await diagram.getByText("an account in doubt has to wait").first().waitFor();
+    await diagram.getByText("crashed", { exact: true }).waitFor();
+    await diagram.getByRole("button", { name: /^Restart Coordinator/ }).click();
+    await page.getByText("You did it").waitFor();
+    await lesson.goOn();
+
+    await lesson.suggest("Skip a second vote");
+    await page.locator(".repair-run[aria-busy=true]").waitFor();
+    await page.locator(".repair-run[aria-busy=false]").getByText("arrived late").first().waitFor();
+    await lesson.suggest("Decide only once");
+    await lesson.repairHolds.waitFor();
+  }));

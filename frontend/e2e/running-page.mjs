@@ -65,4 +65,15 @@ export class RunningPage {
     await this.button(name).click();
     await this.says(result);
   }
+
+  /** Plays the Lease tab's fault to its end. */
+  async loseDeposit() {
+    for (const [name, result] of THREE_FAULTS.slice(0, 2)) await this.press(name, result);
+  }
+
+  /** Opens the Fencing token tab, and plays its fault to its end. */
+  async sendStaleToken() {
+    await this.press("Fencing token", "stale token");
+    for (const [name, result] of THREE_FAULTS.slice(3, 5)) await this.press(name, result);
+  }
 }

@@ -40,7 +40,7 @@ test("Run becomes Stop in place and keeps the focus, and nothing else moves", ()
     await system.open();
     await page.evaluate(() => document.fonts.ready);
     const toggle = system.button(/^(Run|Stop)$/);
-    const parts = [toggle, system.button("Show me"), page.getByText("each under a lease"), system.badge];
+    const parts = [toggle, system.button("Pause a client"), page.getByText("each under a lease"), system.badge];
     const boxes = () => Promise.all(parts.map((part) => part.boundingBox()));
     const before = await boxes();
     await toggle.press("Enter");
@@ -49,10 +49,10 @@ test("Run becomes Stop in place and keeps the focus, and nothing else moves", ()
     await system.button("Run").and(page.locator(":focus")).waitFor();
     assert.deepEqual(await boxes(), before);
     assert.ok(await parts[2].isVisible());
-    await system.press("Show me", "is lost");
+    await system.loseDeposit();
     assert.ok(await toggle.isDisabled());
-    await system.press("Undo", "Can you make a deposit disappear?");
-    assert.match(page.url(), /\.A\.B/);
+    await system.press("Start over", "Can you make a deposit disappear?");
+    await system.press("Undo", "is lost");
   }));
 
 test("on a phone, Stop stays in view during a long run", () =>

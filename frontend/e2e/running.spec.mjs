@@ -34,8 +34,7 @@ test("a pause loses a deposit, and fencing tokens reject the same stale write", 
 test("a resent request is drawn at once, and moves no lane", () =>
   visit(LAPTOP, async (system, page) => {
     await system.open();
-    await system.press("Fencing token", "stale token");
-    await system.press("Show me", "rejects A's stale write");
+    await system.sendStaleToken();
     await page.getByRole("button", { name: /^A to Ledger: write/ }).click();
     await system.button("Edit and resend").click();
     const body = page.getByLabel("Request body (JSON)");

@@ -12,7 +12,7 @@
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
-//! | `compiler` | the TypeScript compiler, for pages that take a user's model; a lesson's editor |
+//! | `compiler` | the TypeScript compiler, for pages that take a user's model; a repair's editor |
 //!
 //! Prefer one of these to a new chunk, which splits the shared files further. They then compress worse,
 //! which costs every page about 25 kB.

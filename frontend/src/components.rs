@@ -38,6 +38,7 @@ pub(crate) mod node_controls;
 pub(crate) mod notice;
 pub(crate) mod polling_notice;
 pub(crate) mod prediction;
+pub(crate) mod preview;
 pub(crate) mod tabs;
 pub(crate) mod seconds_slider;
 pub(crate) mod share_dialog;

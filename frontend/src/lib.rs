@@ -26,6 +26,7 @@ mod inspector;
 mod notify;
 mod pages;
 mod node_api;
+mod repair;
 mod room;
 mod running;
 mod session;

@@ -5,6 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::lesson::Editor;
+
 /// A challenge's entry in `/challenges/index.json`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChallengeSummary {
@@ -73,6 +75,9 @@ pub struct Challenge {
     /// without each fix. A two-phase commit challenge has none.
     #[serde(default)]
     pub models: Option<String>,
+    /// Lets the learner write a fix, with a suggestion for each of the others. It needs a model.
+    #[serde(default)]
+    pub editor: Option<Editor>,
 }
 
 impl Challenge {

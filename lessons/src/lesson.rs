@@ -125,6 +125,17 @@ impl Lesson {
         self.focus.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
     }
 
+    /// The question with this ID, and its step.
+    pub fn question(&self, id: &str) -> Option<(&StepProse, &Prediction)> {
+        self.steps.iter().find_map(|step| Some((step, step.prediction(id)?)))
+    }
+
+    /// The scripted run of a question's option, if our objects can run it.
+    pub fn attempt(&self, question: &str, option: usize) -> Option<&StepFocus> {
+        let variant = Attempts::variant(question, option);
+        self.attempts.as_ref()?.steps.iter().find(|step| step.variant == variant)
+    }
+
     /// The editor of the question with this ID.
     pub fn editor(&self, question: &str) -> Option<&Editor> {
         self.editors.iter().find(|editor| editor.question == question)
@@ -238,7 +249,7 @@ pub struct VariantHtml {
 }
 
 /// A question to answer before the decisive step runs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prediction {
     /// The question's ID in the script.
     pub id: String,
@@ -252,6 +263,11 @@ impl Prediction {
     /// Whether the learner chooses a repair. Its options predict no outcome, and its step runs nothing.
     pub fn is_repair(&self) -> bool {
         self.options.iter().all(|option| option.outcome.is_empty())
+    }
+
+    /// The index of the correct option.
+    pub fn right(&self) -> Option<usize> {
+        self.options.iter().position(|option| option.right)
     }
 
     /// The option indices in display order, which depends only on the question's ID. Saved answers

@@ -1,4 +1,4 @@
-// Downloads the editor, which only the sandbox and a lesson's repairs need.
+// Downloads the editor, which only the sandbox and a repair need.
 
 const URL = "/editor.js";
 let nFailures = 0;

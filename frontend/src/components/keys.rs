@@ -131,7 +131,7 @@ fn bound_action(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
 /// so only a field that is being edited keeps the key.
 fn clicker_action(key: &str, is_inside: impl Fn(&str) -> bool) -> Option<KeyAction> {
     match key {
-        _ if is_inside("textarea") => None,
+        _ if is_inside("textarea, [contenteditable]") => None,
         "b" | "B" | "." if !is_inside("input:not([type=radio]), select") => Some(KeyAction::Blank),
         // Outside a room, Next does not page through a text, so these keys scroll it.
         _ if is_inside(".prose, main:has(.debrief)") && !is_inside("[data-role=drives]") => None,

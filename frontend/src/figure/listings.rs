@@ -1,5 +1,6 @@
 //! The code of a session's open step, with each node's current line marked from the log.
 
+use frontend_core::job;
 use frontend_core::stage::Listing;
 use frontend_core::stage::markers::marked;
 use leptos::prelude::*;
@@ -14,9 +15,16 @@ pub(crate) fn listings(
     lesson: Arc<Lesson>,
     has_failed: Memo<bool>,
 ) -> Memo<Vec<Listing>> {
+    let is_scenario = lesson.steps.is_empty();
+    let of_model = Memo::new(move |_| {
+        session.track_script();
+        is_scenario.then(|| job::listings(&session.script(), &session.variant.read()))
+    });
     Memo::new(move |_| {
-        let (variant, step) = (session.variant.get(), session.step.get());
-        let code = lesson.listings_at(&variant, step);
+        let (variant, step, of_model) =
+            (session.variant.get(), session.step.get(), of_model.read());
+        let mut code = lesson.listings_at(&variant, step);
+        code.extend(of_model.iter().flatten());
         // The setup and earlier scenarios ran other code.
         let is_start = |step: &usize| {
             lesson.focus_at(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide())
@@ -28,7 +36,7 @@ pub(crate) fn listings(
         let log = session.playback.read();
         let cursor = log.after_response(session.cursor_in_step());
         let listing = |(index, code)| Listing {
-            is_open: is_open && index == 0,
+            is_open: is_scenario || is_open && index == 0,
             ..marked(code, log.names(), log.events().take(cursor).skip(start))
                 .failed_if(has_failed.get())
         };

@@ -1,10 +1,11 @@
 //! The challenge page. The learner schedules moves until a goal is reached ("Break it"), and then
-//! picks a fix for the model checker to attack ("Fix it").
+//! writes or picks a fix for a search to attack ("Fix it").
 //!
 //! The rules are in `model_checker::challenge`. The page's state is a [`Place`], which the URL holds.
 
 mod attack;
 pub(super) mod checker;
+mod editor;
 pub(super) mod fixes;
 pub(super) mod game;
 mod lab;

@@ -4,14 +4,13 @@
 mod aside;
 mod attempt;
 mod claim_notice;
-mod code;
+pub(super) mod code;
 mod compare;
 mod crash_maps;
 mod divergence_notice;
 mod paper;
 mod pause_slider;
 mod paging;
-mod preview;
 mod prose;
 mod repair;
 mod repaired;
@@ -283,6 +282,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             None => view! { <Figure session stage pane sources /> }.into_any(),
         })
     };
+    let live_fix = presenter_room.map(|_| repair::live_button(session, Arc::clone(&lesson)));
     let heading = Signal::stored(lesson.entry.title.clone());
     let title = lesson.entry.title.clone();
     let shared = Memo::new(move |_| {
@@ -304,6 +304,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             data-role=room.map(|room| room.layout().as_str())
         >
             <Toolbar crumb=crumb>
+                {live_fix}
                 {room.map(|room| (room.hooks.menu)(room))}
                 {room
                     .filter(|room| room.role == Role::Solo)

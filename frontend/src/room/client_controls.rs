@@ -1,6 +1,8 @@
 //! Lets an attendee control one of the clients in the presenter's lab.
 
-use frontend_core::narration;
+use frontend_core::playback::Snapshot;
+use frontend_core::stage::{Control, Place};
+use frontend_core::{job, narration};
 use leptos::prelude::*;
 use protocol::ids::{Label, NodeId};
 use room::ClientMessage;
@@ -33,13 +35,15 @@ pub(super) fn ClientControls(
                 .map(|it| narration::sentence(it, log.names()))
         })
     };
-    let row = node_controls::row(
-        NodeId::Client(client.clone()),
-        &node_controls::scenario(session),
-        false.into(),
-        newest,
-        act,
-    );
+    let (script, variant) = (session.script(), session.variant.get_untracked());
+    let row = match script.interpreter(&variant, client.as_str()) {
+        Some(_) => step_button(session, client.clone(), newest, act),
+        None => {
+            let (node, scenario) =
+                (NodeId::Client(client.clone()), node_controls::scenario(session));
+            node_controls::row(node, &scenario, false.into(), newest, act)
+        }
+    };
     view! {
         <section class="part-of-seat" aria-label=format!("You control client {client}") data-testid="part">
             <p class="soft">{format!("You control client {client}. Lock your phone to pause it.")}</p>
@@ -47,4 +51,29 @@ pub(super) fn ClientControls(
             <div class="client-buttons">{row}</div>
         </section>
     }
+}
+
+/// A client that has a function sends only that function's requests.
+fn step_button(
+    session: Session,
+    client: Label,
+    newest: Memo<Snapshot>,
+    act: Callback<String>,
+) -> AnyView {
+    let step = Memo::new(move |_| {
+        let (script, variant) = (session.script(), session.variant.read());
+        let all = job::controls(&script, &variant, &session.playback.read(), &newest.read());
+        all.into_iter().find(|it| matches!(&it.place, Place::Card(node) if node == client.as_str()))
+    });
+    let press = move |_| {
+        if let Some(Control { press: job::Press::Command(line), is_enabled: true, .. }) =
+            step.get_untracked()
+        {
+            act.run(line);
+        }
+    };
+    let is_disabled = move || step.read().as_ref().is_none_or(|it| !it.is_enabled).to_string();
+    let label = move || step.get().map(|it| format!("Step: {}", it.detail));
+    view! { <button class="button primary" type="button" aria-disabled=is_disabled on:click=press>{label}</button> }
+        .into_any()
 }

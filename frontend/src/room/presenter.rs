@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use protocol::ids::{Label, Name, NodeId};
 use room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
-use script::{Command, parse_command};
+use script::{Command, JobCommand, parse_command};
 use std::sync::Arc;
 use wasm_bindgen_futures::spawn_local;
 
@@ -274,6 +274,7 @@ fn acting_client(command: &Command) -> Option<&Label> {
         | Command::Pause(client)
         | Command::Resume(client)
         | Command::SetClock(client, _)
+        | Command::Job(client, JobCommand::Next)
         | Command::Message(client, _) => Some(client),
         _ => None,
     }

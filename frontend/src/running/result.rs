@@ -25,7 +25,7 @@ pub(super) fn follow(running: Running) {
     });
 }
 
-/// The first lesson doesn't ask for a lost update that the visitor has caused here. Show me, a link and a
+/// The first lesson doesn't ask for a lost update that the visitor has caused here. A replay, a link and a
 /// slider cause one for them.
 pub(super) fn remember_win(running: Running) {
     Effect::new(move |was_helped: Option<bool>| {

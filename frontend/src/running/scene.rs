@@ -63,7 +63,8 @@ pub(super) fn stage(
         Choice::Press(press) => running.press(press),
         Choice::Open(topic) => {
             running.switch_to(&topic.start());
-            scroll::scroll_up();
+            // In one frame with the scroll below, or the page would jump up and then down.
+            scroll::after_paint(scroll::scroll_up);
             show(Subject::Report);
         }
         Choice::Course => history::go_to(&format!("/lessons/{PATH_START}")),

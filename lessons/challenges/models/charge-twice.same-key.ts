@@ -12,7 +12,8 @@ async function charge() {
   while (true) try {
     await ledger.write(ROW,
       old.value - 30, { token,
-      key: "charge-7" });
+      key: "charge-7",
+      operation: "charge" });
     break;
   } catch (error: any) {
     if (error.code !== "timeout")

@@ -3,13 +3,14 @@ import { MINUTES, clients, lease, resource, rule } from "fencepost";
 const lock = lease();
 const ledger = resource({ balance: 100 });
 const ROW = "balance";
-const TTL = 60 * MINUTES;
+const TTL = 30 * MINUTES;
 
 const charge = async () => adjust(-5);
 const deposit = async () => adjust(20);
 
 async function adjust(amount: number) {
-  const token = await lock.acquire(TTL);
+  const token =
+    await lock.acquire(2 * TTL);
   const old = await ledger.read(ROW);
   await ledger.write(ROW,
     old.value + amount);

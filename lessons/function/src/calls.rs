@@ -29,6 +29,7 @@ pub enum Kind {
     Resource,
     Counter,
     Provider,
+    Account,
 }
 
 /// A request that an object takes.
@@ -55,6 +56,9 @@ const fn call(
 
 /// The field by which a rule asks whether a row exists.
 pub const EXISTS: &str = "exists";
+
+/// The key under which an account's declaration has its opening balance.
+pub const BALANCE: &str = "balance";
 
 /// The comparisons that a row's `where` can make, besides equality.
 pub const OPERATORS: [&str; 5] = ["not", "lt", "lte", "gt", "gte"];
@@ -174,6 +178,19 @@ const PROVIDER: &[Call] = &[
     ),
 ];
 
+const ID: &str = "id: string";
+
+const ACCOUNT: &[Call] = &[
+    call(
+        "prepare",
+        &[ID, "amount: number"],
+        "void",
+        "Promises to add the amount. A no vote throws its reason, such as `insufficient_funds`.",
+    ),
+    call("commit", &[ID], "boolean", "Keeps the promise, once. Returns false if there is none."),
+    call("abort", &[ID], "boolean", "Cancels the promise for good. Returns false after a commit."),
+];
+
 impl Kind {
     /// Its calls.
     pub fn calls(self) -> &'static [Call] {
@@ -184,6 +201,7 @@ impl Kind {
             Self::Resource => RESOURCE,
             Self::Counter => COUNTER,
             Self::Provider => PROVIDER,
+            Self::Account => ACCOUNT,
         }
     }
 
@@ -198,6 +216,7 @@ impl Kind {
             }
             Self::Counter => "Numbers by key, which a request adds to without reading them.",
             Self::Provider => "A third party's API, which takes no fencing tokens.",
+            Self::Account => "A participant in a two-phase commit that your function coordinates.",
         }
     }
 
@@ -207,6 +226,7 @@ impl Kind {
             Self::Row => &["columns: Columns", "options?: { exists?: boolean }"],
             Self::Resource => &["values: Record<Key, number>", "options?: { fenced?: boolean }"],
             Self::Counter => &["values: Record<Key, number>"],
+            Self::Account => &["balance: number"],
             Self::Lease | Self::LockServer | Self::Provider => &[],
         }
     }
@@ -220,6 +240,7 @@ impl Kind {
             Self::Resource => "a resource",
             Self::Counter => "a counter",
             Self::Provider => "a provider",
+            Self::Account => "an account",
         }
     }
 

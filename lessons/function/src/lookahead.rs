@@ -252,6 +252,7 @@ impl<'a> Lookahead<'a> {
                 let read = |value| Value::record([("value", value), ("version", Value::Number(1))]);
                 self.values_of(&field).into_iter().map(read).collect()
             }
+            (Kind::Account, _) => vec![Value::Boolean(true), Value::Boolean(false)],
             _ if call.returns == "Draft" => vec![Value::record([("status", "succeeded".into())])],
             _ => vec![Value::Number(1)],
         }

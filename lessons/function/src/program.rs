@@ -123,6 +123,12 @@ impl Program {
         self.instructions().any(|(it, _)| matches!(it, Instruction::Field(own) if **own == *name))
     }
 
+    /// Whether a function builds a record that has a field with this name.
+    pub fn sets_field(&self, name: &str) -> bool {
+        self.instructions()
+            .any(|(it, _)| matches!(it, Instruction::WithField(own) if **own == *name))
+    }
+
     /// A function's name. It is empty for a function that is passed to a call.
     pub fn name_of(&self, function: FunctionId) -> &str {
         &self.functions[function].name

@@ -25,7 +25,7 @@ const TYPES: &str = r#"  /** What a request throws. Its `code` is `timeout` if t
   }
 
   export interface Fence {
-    /** Throws, and changes nothing, unless this fencing token has the latest claim. */
+    /** Throws, and changes nothing, if the store has seen a higher fencing token. A row also needs a claim. */
     token?: number;
     /** The lease that granted the token, if the model has several. */
     lease?: Lease;
@@ -72,6 +72,17 @@ const TYPES: &str = r#"  /** What a request throws. Its `code` is `timeout` if t
     readonly charges: number;
     /** Their sum, in dollars. */
     readonly charged: number;
+  }
+
+  /** What a rule can read of an account. */
+  export interface Funds {
+    readonly balance: number;
+    /** The sum of the debits that it has promised. */
+    readonly reserved: number;
+    /** The rest of the balance. */
+    readonly available: number;
+    /** In how many transactions it has voted yes, and awaits the decision. */
+    readonly inDoubt: number;
   }
 
   export interface RuleOptions {
@@ -128,6 +139,7 @@ fn object(kind: Kind) -> String {
             (format!("{kind:?}<Key>"), "<Key extends string>", " & Readonly<Record<Key, number>>")
         }
         Kind::Provider => (format!("{kind:?}"), "", " & Totals"),
+        Kind::Account => (format!("{kind:?}"), "", " & Funds"),
         Kind::Lease | Kind::LockServer => (format!("{kind:?}"), "", ""),
     };
     let mut text = format!("\n  export interface {interface} {{\n");

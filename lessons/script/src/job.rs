@@ -26,7 +26,7 @@ use function::{
     ExitKind, Host, Input, Passage, Process, Provenance, Reliance, START_MS, Span, Stop, Value,
 };
 use protocol::hash::fnv1a_32;
-use protocol::ids::{Label, Name};
+use protocol::ids::{Label, Name, ObjectKind};
 use protocol::provider::Settlement;
 use protocol::trace::{Basis, Dependency, JobState, JobTurn};
 
@@ -129,6 +129,8 @@ pub struct Turn {
     pub(crate) condition: Option<Span>,
     /// The `continue` or `throw` by which it gives up on this attempt or iteration.
     pub(crate) exit: Option<Span>,
+    /// The code of the error that its request has thrown.
+    pub(crate) thrown: Option<Arc<str>>,
     /// The loop whose next iteration it has begun.
     pub(crate) repeated: Option<Span>,
     /// The exits and assertions that it has passed.
@@ -156,6 +158,14 @@ struct Standing<'a> {
 }
 
 impl Script {
+    /// Whether its jobs put it on held time. A coordinator object runs on real time, so beside one, only a
+    /// model that needs a clock does.
+    pub(crate) fn implies_held_time(&self) -> bool {
+        let has_coordinator = self.declarations.of_kind(ObjectKind::Transaction).next().is_some();
+        !self.jobs.is_empty()
+            || self.models.iter().any(|it| !has_coordinator || it.code.needs_clock())
+    }
+
     /// The interpreter for `client`, if it has a job in `variant`.
     pub fn interpreter(&self, variant: &str, client: &str) -> Option<Interpreter<'_>> {
         self.code(variant)?.interpreters().find(|it| it.client.as_str() == client)
@@ -344,6 +354,9 @@ impl<'a> Interpreter<'a> {
         };
         if let Some(result) = result {
             let is_error = result.is_err();
+            if let Err(Value::Error(error)) = &result {
+                tracer.turn.thrown.clone_from(&error.code);
+            }
             process.resume(result);
             tracer
                 .provenance
@@ -445,8 +458,9 @@ impl<'a> Interpreter<'a> {
     }
 
     fn tracer(self, run: &JobRun, n_ids: u32) -> Tracer<'a> {
-        let (condition, exit, repeated, passed, skips) = Default::default();
-        let turn = Turn { kind: JobTurn::Continues, condition, exit, repeated, passed, skips };
+        let (condition, exit, thrown, repeated, passed, skips) = Default::default();
+        let turn =
+            Turn { kind: JobTurn::Continues, condition, exit, thrown, repeated, passed, skips };
         let JobRun { hides_ids, n_calls, n_retries, .. } = *run;
         Tracer { interpreter: self, hides_ids, n_calls, n_retries, n_ids, turn, provenance: None }
     }

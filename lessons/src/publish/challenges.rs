@@ -1,10 +1,12 @@
 //! Parses and renders the challenges' text. `docs/writing-a-challenge.md` describes the format.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use super::directive::Directive;
 use super::markdown::Renderer;
-use super::{Problems, front_matter};
+use super::{Problems, editors, front_matter};
 use crate::catalog::Entry;
 use crate::challenge::{Challenge, ChallengeSummary, ChangeKind, ChangeLine, Fix, Topic};
 
@@ -73,6 +75,8 @@ fn read(
     let entry = lessons.iter().find(|entry| entry.slug == lesson);
     let lesson_title = entry.ok_or_else(|| format!("there is no lesson {lesson}"))?.title.clone();
 
+    let (body, editor) =
+        body.split_once("\n## Editor\n").map_or((body, None), |it| (it.0, Some(it.1)));
     let mut sections = body.split("\n## ");
     let setup_html = renderer.text_html(sections.next().unwrap_or_default());
     let mut section = |heading: &str| {
@@ -88,7 +92,13 @@ fn read(
     if fixes.iter().all(|fix| fix.id != right_fix) {
         return Err(format!("right_fix is `{right_fix}`, but no fix has that ID"));
     }
-    let models = (topic == Topic::Leases).then(|| compiled_models(slug, &fixes)).transpose()?;
+    let sources = (topic == Topic::Leases).then(|| sources(slug, &fixes)).transpose()?;
+    let models = sources.as_ref().map(compiled).transpose()?;
+    let editor = editor.map(|text| {
+        let directives = Vec::from_iter(text.lines().filter_map(Directive::parse));
+        editors::build(slug, fixes.len(), &directives, &sources.unwrap_or_default())
+    });
+    let editor = editor.transpose().map_err(|problem| format!("editor: {problem}"))?;
     let summary =
         ChallengeSummary { slug: slug.to_owned(), title, topic, goal, lesson, lesson_title };
     let challenge = Challenge {
@@ -103,22 +113,29 @@ fn read(
         fixes,
         right_fix,
         models,
+        editor,
     };
     Ok((challenge, notes))
 }
 
-/// The JSON of `models/SLUG.ts`, and of `models/SLUG.FIX.ts` for each fix that changes the clients.
-fn compiled_models(slug: &str, fixes: &[Fix]) -> Result<String, String> {
+/// Reads `models/SLUG.ts`, and `models/SLUG.FIX.ts` for each fix that changes the clients.
+fn sources(slug: &str, fixes: &[Fix]) -> Result<BTreeMap<String, String>, String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges/models");
     let fixed = fixes.iter().map(|fix| format!("{slug}.{}.ts", fix.id));
     let names = fixed.filter(|name| folder.join(name).exists()).chain([format!("{slug}.ts")]);
+    let read = |name: String| match fs::read_to_string(folder.join(&name)) {
+        Ok(source) => Ok((name, source)),
+        Err(error) => Err(format!("models/{name}: {error}")),
+    };
+    names.map(read).collect()
+}
+
+/// The JSON of those models.
+fn compiled(sources: &BTreeMap<String, String>) -> Result<String, String> {
     let mut models = Vec::new();
-    for name in names {
-        let source = fs::read_to_string(folder.join(&name)).map_err(|error| error.to_string());
-        let script = source.and_then(|text| script::parse(&text).map_err(|it| it.to_string()));
-        models.extend(
-            script.map_err(|problem| format!("models/{name}: {problem}"))?.compiled_models(),
-        );
+    for (name, source) in sources {
+        let script = script::parse(source).map_err(|error| format!("models/{name}: {error}"))?;
+        models.extend(script.compiled_models());
     }
     serde_json::to_string(&models).map_err(|error| error.to_string())
 }
@@ -177,6 +194,7 @@ mod tests {
             ("## Fix fence: ", "## Fence: ", "should look like"),
             ("## Fix fence: ", "Fence: ", "3 or 4 fixes, not 2"),
             ("```diff", "```", "write a ```diff block"),
+            ("@suggest A longer TTL", "@call A longer TTL", "one @suggest for each"),
             ("\n+if", "\nif", "with +, - or a space"),
         ] {
             let problem = read(slug, &valid.replace(from, to)).expect_err(from);

@@ -7,7 +7,7 @@ use script::job::Interpreter;
 
 use super::page::fenced_block;
 use crate::html::highlight::{JAVASCRIPT, line_html};
-use crate::lesson::{Argument, Listing, ListingLine};
+use crate::lesson::{Argument, Listing, ListingLine, new_lines};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
@@ -76,14 +76,13 @@ pub(super) fn of_model(
     let (own, before) = names.split_once(" after ").unwrap_or((names, names));
     let script = script::parse(source(own)?).map_err(|error| format!("{own}: {error}"))?;
     let code = script.code("").ok_or_else(|| format!("{own} is not a model"))?;
-    let mut unchanged = Vec::from_iter(source(before)?.lines().map(str::trim));
+    let listing = code.listing();
+    let changes = new_lines(listing.iter().map(|(_, text)| *text), source(before)?);
     let gaps = Vec::from_iter(script.interpreters("").into_iter().flat_map(Interpreter::gaps));
     // A row's `read` and `write` are SQL statements, which are other requests.
     let has_rows = code.has_rows();
     let mut lines = Vec::new();
-    for (index, text) in code.listing() {
-        let twin = unchanged.iter().position(|other| *other == text.trim());
-        let is_fix = twin.map(|position| unchanged.remove(position)).is_none();
+    for ((index, text), is_fix) in listing.into_iter().zip(changes) {
         let gap = gaps.iter().find(|gap| gap.source_line == index);
         let step_line = gap.map(|gap| gap.line);
         let line = ListingLine { is_fix, step_line, ..plain_line(text, JAVASCRIPT)? };

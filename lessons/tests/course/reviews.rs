@@ -30,7 +30,10 @@ fn the_takeaways_list_the_checklist() {
 #[test]
 fn the_right_comment_is_not_usually_in_one_position() {
     let mut counts = [0; 4];
-    for step in COURSE.lessons.iter().flat_map(|it| &it.focus).filter(|it| it.is_review) {
+    let mut steps = Vec::from_iter(reviews().focus.iter().filter(|it| it.is_review));
+    steps.sort_by_key(|it| &it.step);
+    steps.dedup_by_key(|it| &it.step);
+    for step in steps {
         let options = reviews().step(&step.step).unwrap().predictions[0].options.clone();
         let order = step.pull_request.as_ref().unwrap().shown_order();
         counts[order.iter().position(|it| options[*it].right).unwrap()] += 1;

@@ -16,6 +16,7 @@ use crate::shard::ShardReply;
 use crate::transaction::acceptor::AcceptorReply;
 use crate::transaction::account::AccountReply;
 use crate::transaction::coordinator::TxnReply;
+use crate::transaction::message::NoVoteReason;
 
 #[cfg(test)]
 mod tests;
@@ -337,6 +338,24 @@ fn account_detail(reply: &AccountReply) -> Option<String> {
              account and check `in_doubt`."
                 .to_owned()
         }
+        AccountReply::No { reason: NoVoteReason::StaleCoordinator } | AccountReply::Stale => {
+            "Nothing was changed: a coordinator object has begun a transaction with this name. Use \
+             another name."
+                .to_owned()
+        }
+        AccountReply::No { reason } => format!(
+            "The account votes no: `{}`. Unless you have already logged COMMIT, log ABORT, and send \
+             it to every participant.",
+            reason.as_str()
+        ),
+        AccountReply::Committed | AccountReply::Aborted => {
+            "Nothing was changed: the transaction already has the opposite outcome at this account. \
+             Check that your coordinator never changes its decision."
+                .to_owned()
+        }
+        AccountReply::Duplicate { .. } => {
+            "Nothing was changed: the transaction already had this outcome.".to_owned()
+        }
         AccountReply::Fenced { presented, high_water_mark } => format!(
             "{} Nothing was changed. Acquire the lease again, then check what work remains.",
             fenced(*presented, *high_water_mark)
@@ -346,6 +365,8 @@ fn account_detail(reply: &AccountReply) -> Option<String> {
         AccountReply::Opened { .. }
         | AccountReply::Already { .. }
         | AccountReply::Claimed { .. }
+        | AccountReply::Prepared { .. }
+        | AccountReply::Applied { .. }
         | AccountReply::Resolved { .. } => return None,
     })
 }

@@ -6,6 +6,7 @@ mod operation;
 mod tests;
 
 use lessons::html::highlight::{JAVASCRIPT, line_html};
+use lessons::lesson::{Listing, ListingLine};
 use protocol::ids::{Label, NodeId};
 use protocol::trace::{JobTurn, TraceEvent, TraceKind};
 use script::Script;
@@ -83,12 +84,28 @@ pub(crate) fn places<'a>(
     all.map(|interpreter| Place::after(interpreter, log.slice(0..cursor))).collect()
 }
 
+/// The functions and the rules of the model of `variant`, for a page that has no lesson to list them.
+pub fn listings(script: &Script, variant: &str) -> Vec<Listing> {
+    let Some(code) = script.code(variant) else { return Vec::new() };
+    let gaps = Vec::from_iter(script.interpreters(variant).into_iter().flat_map(Interpreter::gaps));
+    let line = |html, step_line| ListingLine { html, step_line, ..ListingLine::default() };
+    let functions = code.listing().into_iter().map(|(index, text)| {
+        let gap = gaps.iter().find(|gap| gap.source_line == index);
+        line(line_html(text, JAVASCRIPT), gap.map(|gap| gap.line))
+    });
+    let rules = script.stated_rules(variant).flat_map(|rule| {
+        let end = if rule.is_at_end { ", at the end" } else { "" };
+        let expression = rule.code.as_ref().and_then(|code| code.expression.clone());
+        let lines = [format!("// {}{end}", rule.title)].into_iter().chain(expression);
+        lines.map(|text| line(line_html(&text, JAVASCRIPT), None))
+    });
+    let listing = |title: &str, lines| Listing { id: title.into(), title: title.into(), lines };
+    let all = [listing("The code", functions.collect()), listing("The rules", rules.collect())];
+    all.into_iter().filter(|it| !it.lines.is_empty()).collect()
+}
+
 /// Whether a lesson's listing shows the functions of the model of `variant`.
-pub(crate) fn is_model_of(
-    listing: &lessons::lesson::Listing,
-    script: &Script,
-    variant: &str,
-) -> bool {
+pub(crate) fn is_model_of(listing: &Listing, script: &Script, variant: &str) -> bool {
     script.code(variant).is_some_and(|code| {
         let own = code.listing().into_iter().map(|(_, text)| line_html(text, JAVASCRIPT));
         own.eq(listing.lines.iter().map(|line| line.html.as_str()))

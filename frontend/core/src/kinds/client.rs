@@ -50,6 +50,7 @@ pub fn card(client: &Client, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
     let belief = belief(client, moment);
     let mut card = match client.activity {
         Activity::Paused { since_ms } => paused(client, belief, since_ms, moment),
+        _ if client.is_down => Card { is_down: true, ..Card::new("crashed", Tone::Fault) },
         _ => belief.unwrap_or_else(|| without_belief(client, moment, transfers)),
     };
     card.add_clock(client.clock_offset_ms, moment.elapsed_ms());

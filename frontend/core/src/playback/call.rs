@@ -110,6 +110,11 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
         TraceKind::ElectionDeleted { lease } => {
             (Verb::Delete, format!("delete {lease}"), no_params)
         }
+        TraceKind::Prepared { delta, .. } | TraceKind::PrepareRefused { delta, .. } => (
+            Verb::Prepare,
+            "prepare".to_owned(),
+            RequestParams { value: Some(*delta), ..no_params },
+        ),
         TraceKind::AccountOpened { balance } => {
             (Verb::Open, format!("open with ${balance}"), no_params)
         }
@@ -170,6 +175,10 @@ pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
         ShardOpened { .. } => Verb::Open,
         PreparingRecorded { .. } | RunRefused { .. } | OutcomeTold { .. } => Verb::Run,
         HoldResolved { .. } | ResolveSent { .. } => Verb::Resolve,
+        Prepared { .. } | PrepareRefused { .. } => Verb::Prepare,
+        HoldCommitted { .. } => Verb::Commit,
+        HoldAborted { .. } | TombstoneLeft { .. } => Verb::Abort,
+        DecisionRefused { decision, .. } => Verb::from(*decision),
         WrittenOff { .. } => Verb::WriteOff,
         TransactionForgotten | ForgetRefused { .. } => Verb::Forget,
         Locked { .. } | LockRefused { .. } => Verb::Lock,

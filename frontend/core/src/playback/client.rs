@@ -98,6 +98,8 @@ pub struct Client {
     pub is_untraced: bool,
     /// Its place in its job, once it has moved.
     pub(super) job: Option<JobState>,
+    /// Whether it has crashed, and taken no step since.
+    pub(crate) is_down: bool,
     /// What it does next in its job, if the script gives it one.
     pub(crate) job_status: Option<String>,
 }
@@ -158,6 +160,7 @@ impl Client {
             outcomes: Vec::new(),
             is_untraced: false,
             job: None,
+            is_down: false,
             job_status: None,
         }
     }

@@ -107,6 +107,7 @@ impl Snapshot {
                     client.reads.clear();
                 }
                 client.activity = Activity::Waiting { on: to.clone() };
+                client.is_down = false;
                 client.has_given_up &= operation != Verb::Acquire;
                 client.sent_token =
                     params.token.filter(|token| token.get() > 0).or(client.sent_token);
@@ -129,6 +130,7 @@ impl Snapshot {
             TraceKind::ClientResumed { .. } => client.activity = Activity::Idle,
             TraceKind::JobMoved { turn, state, .. } => {
                 client.job = Some((**state).clone());
+                client.is_down = *turn == JobTurn::Crashes;
                 match turn {
                     JobTurn::Begins | JobTurn::Retries => client.reads.clear(),
                     JobTurn::Crashes => {

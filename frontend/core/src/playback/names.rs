@@ -15,7 +15,7 @@ mod model;
 mod values;
 
 /// The IDs in the examples, challenges and counterexamples, without any number at their end.
-const STOCK_IDS: &str = "orders lock job-lock ledger-lock jobs redis ledger database wallet \
+const STOCK_IDS: &str = "orders lock job-lock ledger-lock jobs redis ledger log database wallet \
     alice bob carol dave payer payee tx t u north south west";
 
 /// The stock IDs that take no article.

@@ -102,6 +102,7 @@ impl Playback {
 
 #[cfg(test)]
 mod tests {
+    use protocol::ids::ObjectKind;
     use protocol::transaction::account::Account;
 
     use super::Status::{Blocked, Holds, NotChecked, Resolved, Violated};
@@ -138,6 +139,11 @@ mod tests {
                     snapshot.objects.iter().filter_map(|object| object.record_of::<Account>());
                 let is_in_doubt = accounts.any(|account| account.in_doubt().next().is_some());
                 let status = log.status(Invariant::NobodyStuck, cursor);
+                if log.events().all(|it| it.node.object_kind() != Some(ObjectKind::Transaction)) {
+                    // The log can't tell whether a function will ever send its decision.
+                    assert_eq!(status, NotChecked, "{name} at {cursor}");
+                    continue;
+                }
                 assert_eq!(matches!(status, Blocked | Violated), is_in_doubt, "{name} at {cursor}");
             }
             for violation in log.violations() {

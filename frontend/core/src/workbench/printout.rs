@@ -1,7 +1,7 @@
 //! Prints a search's result for a terminal, or as Markdown for a pull request.
 
-use script::parse;
 use script::search::{Progress, Status};
+use script::{Script, parse};
 use serde::Serialize;
 use similar::{ChangeTag, TextDiff};
 
@@ -27,16 +27,27 @@ pub fn preview(text: &str, variant: &str) -> Option<Preview> {
     // After an error, the log has what led to it.
     _ = simulation.run_to_end();
     let log = simulation.playback();
-    let mut snapshot = log.snapshot_at(log.len());
-    snapshot.emphasis.purpose = Some(stake::purpose(&script, variant));
-    snapshot.show_own_script(&script, variant);
+    let snapshot = snapshot_of(&script, variant, &log, log.len());
+    let events = log.latest_step_start(log.len())..log.len();
+    let caption = caption::of_staged(&log, &snapshot.emphasis, events).unwrap_or_default();
+    Some(Preview { log, snapshot, caption })
+}
+
+/// A script's run after `cursor` events, in the script's own terms.
+pub(super) fn snapshot_of(
+    script: &Script,
+    variant: &str,
+    log: &Playback,
+    cursor: usize,
+) -> Snapshot {
+    let mut snapshot = log.snapshot_at(cursor);
+    snapshot.emphasis.purpose = Some(stake::purpose(script, variant));
+    snapshot.show_own_script(script, variant);
     // A model's first values are written by a setup that its author never sees.
     if script.has_jobs(variant) {
         snapshot.emphasis.scenario_start = log.steps().first().map_or(0, |step| step.start);
     }
-    let events = log.latest_step_start(log.len())..log.len();
-    let caption = caption::of_staged(&log, &snapshot.emphasis, events).unwrap_or_default();
-    Some(Preview { log, snapshot, caption })
+    snapshot
 }
 
 /// What to search in the file at `path`: each variant that has jobs.

@@ -1,48 +1,93 @@
-//! A repair that the learner writes: their function, inside the lesson's file.
+//! A repair that the learner writes: their function, inside a lesson's or a challenge's file.
 //!
 //! Invariant: a function wins by what it does, and never by its text. A suggestion is searched like any
-//! other code, and no code can change the lesson's clients, faults or rules.
+//! other code, and no code can change the file's clients, faults or rules.
 
 mod alone;
 #[cfg(test)]
 mod tests;
 mod verdict;
 
-use lessons::lesson::{Editor, Lesson, Prediction, StepFocus};
+use std::sync::{Arc, OnceLock};
+
+use lessons::challenge::{Challenge, Fix};
+use lessons::html::escape_text;
+use lessons::lesson::{Editor, Lesson, Prediction, PredictionOption, StepFocus, new_lines};
 use script::search::{Move, Request};
 use script::{Declarations, Mistake, Script, parse};
 
 use super::completion::{self, Completions};
 use super::edits::import_of;
 use super::findings::{Failure, Subject};
+use super::verdict::tried_faults;
 use crate::documents::Files;
+use crate::engine::stage::Listing;
 use crate::wording::{list, plain};
-pub use verdict::Verdict;
+pub use verdict::{Standing, Verdict};
 
-/// What only the lesson declares.
+/// What only the file declares.
 const FIXED: [&str; 2] = ["clients", "faults"];
 
 #[derive(Clone, Debug)]
 pub struct Repair {
     pub editor: Editor,
+    /// It has no options in a presenter's own scenario.
     pub question: Prediction,
-    /// The question's step, which has the objects' names in the story.
-    step: StepFocus,
+    /// Has the objects' names in the story, and the runs of the options that change a server.
+    lesson: Arc<Lesson>,
     /// The file with the starter.
     original: Script,
+    /// How the starter ends in each run without faults.
+    expected: OnceLock<Vec<Option<alone::Ending>>>,
 }
 
 impl Repair {
+    fn new(editor: Editor, question: Prediction, lesson: Arc<Lesson>) -> Option<Self> {
+        let original = parse(&editor.file(&editor.starter)).ok()?;
+        Some(Self { editor, question, lesson, original, expected: OnceLock::new() })
+    }
+
     /// `None` unless the lesson has an editor for this question.
-    pub fn new(lesson: &Lesson, question: &str) -> Option<Self> {
-        let editor = lesson.editor(question)?.clone();
-        let prose = lesson.steps.iter().find(|step| step.prediction(question).is_some())?;
-        Some(Self {
-            question: prose.prediction(question)?.clone(),
-            step: lesson.focus.iter().find(|it| it.step == prose.id)?.clone(),
-            original: parse(&file(&editor, &editor.starter)).ok()?,
-            editor,
-        })
+    pub fn of_lesson(lesson: Arc<Lesson>, question: &str) -> Option<Self> {
+        Self::new(lesson.editor(question)?.clone(), lesson.question(question)?.1.clone(), lesson)
+    }
+
+    /// `None` unless the challenge has an editor.
+    pub fn of_challenge(challenge: &Challenge) -> Option<Self> {
+        let editor = challenge.editor.clone()?;
+        let option = |fix: &Fix| PredictionOption {
+            outcome: String::new(),
+            text_html: format!("{}.", escape_text(&fix.title)),
+            explanation_html: fix.explanation_html.clone(),
+            right: fix.id == challenge.right_fix,
+        };
+        let question = Prediction {
+            id: editor.question.clone(),
+            question_html: escape_text(&challenge.fix_prompt),
+            options: challenge.fixes.iter().map(option).collect(),
+        };
+        Self::new(editor, question, Arc::default())
+    }
+
+    /// `None` unless the scenario has a model.
+    pub fn of_scenario(text: &str) -> Option<Self> {
+        let subject = Subject::of(text, "")?;
+        let editor = Editor::of_functions(&subject.file, &subject.script(), None)?;
+        Self::new(editor, Prediction::default(), Arc::default())
+    }
+
+    /// The question's step, in a lesson.
+    fn step(&self) -> Option<&StepFocus> {
+        let (prose, _) = self.lesson.question(&self.question.id)?;
+        self.lesson.focus.iter().find(|it| it.step == prose.id)
+    }
+
+    /// What an option changes in a server.
+    pub fn server_code(&self, option: usize) -> Vec<Listing> {
+        let steps = self.lesson.attempt(&self.question.id, option).into_iter();
+        let listings = steps.flat_map(|step| self.lesson.listings_of(step)).map(Listing::from);
+        let has_failed = self.question.right() != Some(option);
+        listings.filter(Listing::has_changes).map(|it| it.failed_if(has_failed)).collect()
     }
 
     /// The whole file with this function, as the sandbox opens it.
@@ -55,9 +100,9 @@ impl Repair {
         self.editor.before.lines().count() + 1
     }
 
-    /// The index of the option that the course continues with.
-    pub fn right_option(&self) -> usize {
-        self.question.options.iter().position(|option| option.right).unwrap_or_default()
+    /// The function that the course continues with, unless its fix is in a server.
+    pub fn right_code(&self) -> Option<&str> {
+        self.suggested(self.question.right()?)
     }
 
     pub fn suggested(&self, option: usize) -> Option<&str> {
@@ -76,12 +121,8 @@ impl Repair {
 
     /// The lines of `code` that the starter lacks, counted from 1.
     pub fn changed_lines(&self, code: &str) -> Vec<usize> {
-        let mut unchanged = Vec::from_iter(self.editor.starter.lines().map(str::trim));
-        let is_new = |(_, line): &(usize, &str)| {
-            let twin = unchanged.iter().position(|other| *other == line.trim());
-            twin.map(|position| unchanged.remove(position)).is_none()
-        };
-        (1..).zip(code.lines()).filter(is_new).map(|(number, _)| number).collect()
+        let lines = (1..).zip(new_lines(code.lines(), &self.editor.starter));
+        lines.filter(|(_, is_new)| *is_new).map(|(number, _)| number).collect()
     }
 
     /// What to search for this function.
@@ -136,11 +177,11 @@ impl Repair {
         let (script, quoted) = (&self.original, |title: &str| format!("“{}”", plain(title)));
         let rules = Vec::from_iter(script.stated_rules("").map(|rule| quoted(&rule.title)));
         // The fix can make a call that other faults strike.
-        let fix = self.suggested(self.right_option()).unwrap_or_default();
+        let fix = self.right_code().and_then(|code| parse(&self.file(code)).ok());
         let heading = if rules.len() == 1 { "The rule" } else { "The rules" };
         format!(
             "As you type, a search attacks your function with {}. {heading}: {}.",
-            faults(&parse(&self.file(fix)).unwrap_or_default()),
+            faults(fix.as_ref().unwrap_or(script)),
             list(&rules)
         )
     }
@@ -148,9 +189,8 @@ impl Repair {
 
 /// The faults that can strike a file's function, as a list.
 fn faults(script: &Script) -> String {
-    let possible = super::verdict::possible_faults(script, "").into_iter();
-    let tried = possible.filter(|(fault, _)| script.searched_faults("").contains(fault));
-    list(&Vec::from_iter(tried.map(|(_, name)| name.to_owned())))
+    let [tried, _] = tried_faults(script, "");
+    if tried.is_empty() { "every order of its requests".to_owned() } else { list(&tried) }
 }
 
 /// The learner can't reach the file's import, so it gains whatever their code names.
@@ -167,7 +207,7 @@ fn file(editor: &Editor, code: &str) -> String {
             before.insert_str(at, &text);
         }
     }
-    format!("{before}{code}\n{}", editor.after)
+    Editor { before, after: editor.after.clone(), ..Editor::default() }.file(code)
 }
 
 fn words(line: &str) -> impl Iterator<Item = &str> {
@@ -178,13 +218,14 @@ fn words(line: &str) -> impl Iterator<Item = &str> {
 fn fixed_parts(script: &Script) -> impl PartialEq + use<> {
     let clients = script.interpreters("").into_iter().map(|it| it.client.clone());
     let setup = script.setup.iter().map(|line| line.command.to_string());
-    let faults = script.searched_faults("").to_vec();
+    let faults = (script.faults.clone(), script.code("").map(|code| code.model.faults.clone()));
     (Vec::from_iter(clients), Vec::from_iter(setup), faults, script.models.len())
 }
 
 fn redeclaration(code: &str) -> Mistake {
     let line = code.lines().position(|line| words(line).any(|word| FIXED.contains(&word)));
-    let message = "the lesson declares the clients and the faults: remove this, or open your code in the sandbox";
+    let message =
+        "the clients and the faults are fixed here: remove this, or open your code in the sandbox";
     on_line(code, line.unwrap_or(0) + 1, message.to_owned())
 }
 

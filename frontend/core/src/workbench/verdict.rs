@@ -1,14 +1,17 @@
 //! Words what the search of a model has found. A result keeps its bounds.
 
 use protocol::ids::ObjectKind;
+use protocol::trace::{JobTurn, TraceKind};
 use script::search::{
     ATTEMPTS_MAX, BYTES_MAX, Caveat, Cue, FAULTS_MAX, Growth, Mishap, Move, Progress, Status,
     TURNS_MAX,
 };
-use script::{JobFault, Script};
+use script::{JobFault, Script, parse};
 use strum::VariantArray as _;
 
 use super::findings::{Answer, Subject};
+use super::{gutter, printout};
+use crate::documents::Files;
 use crate::engine::stage::Report;
 use crate::playback::{Playback, Tone};
 use crate::wording::{capitalize, count, list, literal, plain};
@@ -18,7 +21,15 @@ const UNTRIED: [&str; 2] = ["clock jumps", "a store that loses or evicts data"];
 
 pub fn of_answer(subject: &Subject, answer: &Answer) -> Report {
     match answer {
-        Answer::Progress(progress) => of_search(&subject.script(), &subject.variant, progress),
+        Answer::Progress(progress) => {
+            let mut report = of_search(&subject.script(), &subject.variant, progress);
+            if progress.status == Status::Stuck
+                && let Some(error) = last_error(subject, &progress.steps)
+            {
+                report.text = format!("{} {error}", report.text);
+            }
+            report
+        }
         Answer::Failed(problem) => {
             let text = format!("{}.", capitalize(problem.trim_end_matches('.')));
             Report::new(Tone::Warning, "The search can't run.", text)
@@ -27,6 +38,28 @@ pub fn of_answer(subject: &Subject, answer: &Answer) -> Report {
             Report::new(Tone::Plain, "The search was canceled, so it has no verdict.", "")
         }
     }
+}
+
+/// The request that threw in the last attempt that a client has given up. The diagram may not show that,
+/// because to a provider, a second confirmation is a harmless duplicate.
+fn last_error(subject: &Subject, steps: &str) -> Option<String> {
+    let text = subject.with_run(steps);
+    let log = printout::preview(&text, &subject.variant)?.log;
+    let is_retry = |index: &usize| {
+        matches!(log.at(*index).kind, TraceKind::JobMoved { turn: JobTurn::Retries, .. })
+    };
+    let end = (0..log.len()).rfind(is_retry)?;
+    let client = &log.at(end).node;
+    let own = |end: usize| (0..=end).rev().filter(|index| log.at(*index).node == *client);
+    let mut attempt = own(end).take_while(|index| *index == end || !is_retry(index));
+    let (moved, code) = attempt.find_map(|index| match &log.at(index).kind {
+        TraceKind::JobMoved { state, .. } => Some((index, state.thrown.as_ref()?)),
+        _ => None,
+    })?;
+    let sent = own(moved).find(|it| matches!(log.at(*it).kind, TraceKind::RequestSent { .. }))?;
+    let line = gutter::line_of(&parse(&text).ok()?, &subject.variant, &log, sent)?;
+    let (line, client) = (Files::of(&text).locate(line).1, literal(client.name()));
+    Some(format!("Line {line} has thrown `{code}`, and {client} has started over."))
 }
 
 /// The verdict above a diagram of the search's own run.
@@ -110,6 +143,15 @@ pub fn possible_faults(script: &Script, variant: &str) -> Vec<(JobFault, &'stati
         Some((*fault, name))
     };
     JobFault::VARIANTS.iter().filter_map(named).collect()
+}
+
+/// The labels of those faults that the search tries, and of the others.
+pub(super) fn tried_faults(script: &Script, variant: &str) -> [Vec<String>; 2] {
+    [true, false].map(|is_tried| {
+        let all = possible_faults(script, variant).into_iter();
+        let own = all.filter(|it| script.searched_faults(variant).contains(&it.0) == is_tried);
+        own.map(|(_, label)| label.to_owned()).collect()
+    })
 }
 
 fn has_kind(script: &Script, kinds: &[ObjectKind]) -> bool {
@@ -222,11 +264,10 @@ fn caveat(script: &Script, variant: &str, caveat: &Caveat) -> Option<String> {
 /// What the search has tried, and then what it has assumed.
 fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, String) {
     let code = script.code(variant);
-    let (tried, others): (Vec<_>, Vec<_>) = (possible_faults(script, variant).into_iter())
-        .partition(|(fault, _)| script.searched_faults(variant).contains(fault));
-    let deadlines = code.filter(|it| it.model.program.reads_clock()).map(|_| "passing deadlines");
-    let tried = Vec::from_iter(tried.iter().map(|it| it.1).chain(deadlines).map(str::to_owned));
-    let untried = Vec::from_iter(others.iter().map(|it| it.1).chain(UNTRIED).map(str::to_owned));
+    let [mut tried, mut untried] = tried_faults(script, variant);
+    let reads_clock = code.is_some_and(|it| it.model.program.reads_clock());
+    tried.extend(reads_clock.then(|| "passing deadlines".to_owned()));
+    untried.extend(UNTRIED.map(str::to_owned));
     let (faults, kinds) = match tried.is_empty() {
         true => ("without faults".to_owned(), String::new()),
         false => (

@@ -259,6 +259,29 @@ fn describe(operation: Operation) -> Call {
                 "transaction": "stuck", "decision": "abort", "reason": "coordinator is down",
             }),
         },
+        Operation::PrepareHold => Call {
+            id: "prepare-hold",
+            summary: "Prepare a transaction that you coordinate",
+            description: "Asks for a vote. A yes reserves a debit, and the account is then in \
+             doubt until you commit or abort. It never inquires.",
+            outcomes: "prepared no",
+            example: json!({ "transaction": "own", "delta": -30 }),
+        },
+        Operation::CommitHold => Call {
+            id: "commit-hold",
+            summary: "Commit a transaction that you coordinate",
+            description: "Applies the prepared change, once.",
+            outcomes: "applied duplicate aborted unknown stale",
+            example: json!({ "transaction": "own" }),
+        },
+        Operation::AbortHold => Call {
+            id: "abort-hold",
+            summary: "Abort a transaction that you coordinate",
+            description: "Releases the reservation. If there is none, the account stores a \
+             tombstone, which rejects a late `prepare`.",
+            outcomes: "applied duplicate committed stale",
+            example: json!({ "transaction": "other" }),
+        },
         Operation::Run => Call {
             id: "run",
             summary: "Run a transaction",

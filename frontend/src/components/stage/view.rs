@@ -32,6 +32,8 @@ pub(crate) enum Subject {
     Story,
     /// A report that asks for a press, and as much of its run as fits.
     Report,
+    /// The verdict on a suggested edit, below as much of that edit as fits.
+    Verdict,
 }
 
 /// Scrolls as little as possible. Where the parts don't all fit, the later ones win.
@@ -42,6 +44,7 @@ pub(crate) fn show(subject: Subject) {
         Subject::Gaps => &[ROWS, ROWS_END, TITLE, GAPS],
         Subject::Story => &[REPORT, ROWS, ROWS_END],
         Subject::Report => &[ROWS, REPORT],
+        Subject::Verdict => &[".repair-verdict", ".repair > .choices", ".repair-verdict h2"],
     };
     scroll::after_paint(move || parts.iter().copied().for_each(reveal));
 }

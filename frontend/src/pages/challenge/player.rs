@@ -8,7 +8,7 @@ use model_checker::challenge::SLUGS;
 use super::game::Game;
 use super::place::Screen;
 use super::widgets::{action, count_moves, reveal};
-use super::{attack, fixes, path, scene, staging};
+use super::{attack, editor, fixes, path, scene, staging};
 use crate::browser::focus::focus_in_place;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
@@ -18,6 +18,7 @@ use crate::components::stage::{Stage, code};
 use crate::components::stake::{Stake, Why};
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
+use crate::repair::Judged;
 use crate::room::context::{InRoom, Role};
 
 const TITLE_ID: &str = "challenge-title";
@@ -73,6 +74,8 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
     };
     let introduction = move || match game.screen.get() {
         Screen::Attack => attack::introduction(game),
+        // The editor has the question.
+        Screen::Fixes if editor::is_offered(game) => ().into_any(),
         screen => fixes::introduction(game, &screen),
     };
     let is_projected =
@@ -88,6 +91,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
         let screen = game.screen.get();
         untrack(|| match screen {
             Screen::Attack => attack::body(game, stage, on_second_goal),
+            Screen::Fixes if editor::is_offered(game) => editor::card(game),
             Screen::Fixes => ballot.map_or_else(|| fixes::list(game), |ballot| ballot.run(())),
             Screen::Verdict(fix) => fixes::verdict(game, stage, &fix),
             Screen::Retry(_) => report(stage, fixes::onward(game)),
@@ -97,7 +101,12 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
         view! { <a href="/challenges">"Challenges"</a> <span aria-hidden="true">"/"</span> }
     });
     let crumb = view! { <p class="crumb">{parent} <b>{title.clone()}</b></p> }.into_any();
-    let lab_view = game.lab.view;
+    let (lab_view, judged) = (game.lab.view, Judged::provide());
+    let has_verdict = Memo::new(move |_| judged.verdict.read().is_some());
+    let figure = move || match has_verdict.get() {
+        true => editor::figure(),
+        false => untrack(|| figure(game, stage)),
+    };
     view! {
         <div
             class="challenge-page"
@@ -105,7 +114,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
             data-role=game.role.map(|role| role.as_str())
         >
             <Toolbar crumb>
-                <Badge lab_view />
+                <Badge lab_view shows_simulation=Signal::from(has_verdict) />
                 {toolbar}
                 {skip}
             </Toolbar>
@@ -118,7 +127,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
                     </div>
                     <div class="challenge-body">{code} {body}</div>
                 </div>
-                {figure(game, stage)}
+                {figure}
                 {scoreboard}
             </main>
             <div class="lesson-notices">{notices} {problems(game)}</div>

@@ -6,8 +6,8 @@ use frontend_core::session::outline::Page;
 use leptos::prelude::*;
 use lessons::lesson::{Comparison, Lesson, Replacement, Takeaway, WhatIf};
 
-use super::repair::{self, Judged};
-use super::{attempt, crash_maps, pause_slider, repaired, takeaway, two_runs, what_if};
+use super::{attempt, crash_maps, pause_slider, repair, repaired, takeaway, two_runs, what_if};
+use crate::repair::Judged;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -54,7 +54,7 @@ impl Aside {
             let working = session.working_repair().filter(|_| is_on_script);
             if let Some(option) = session.shown_repair().or(working).filter(|_| !has_editor) {
                 let id = session.question(step)?;
-                let run = attempt::variant(&lesson, &id, option);
+                let run = lesson.attempt(&id, option).map(|it| it.variant.clone());
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
             if session.page() == Page::Takeaways && is_on_script {
@@ -105,6 +105,6 @@ impl Aside {
 /// The run of the right answer, if the lesson ends with a repair. Its lab still has the failure.
 fn final_repair(session: Session, lesson: &Lesson) -> Option<String> {
     let id = session.question(session.n_steps())?;
-    let question = lesson.steps.iter().find_map(|step| step.prediction(&id))?;
-    attempt::variant(lesson, &id, question.options.iter().position(|option| option.right)?)
+    let right = lesson.question(&id)?.1.right()?;
+    Some(lesson.attempt(&id, right)?.variant.clone())
 }

@@ -4,7 +4,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
-use lessons::lesson::{Attempts, Lesson};
+use lessons::lesson::Lesson;
 use script::parse;
 use std::sync::Arc;
 
@@ -19,12 +19,6 @@ use crate::session::staging::{Staged, staged};
 
 /// The learner knows the story, so it plays faster than a step.
 const REPAIR_PACE: f64 = 0.25;
-
-/// The variant of the attempts' script that runs an option, if our objects can run it.
-pub(super) fn variant(lesson: &Lesson, question: &str, option: usize) -> Option<String> {
-    let variant = Attempts::variant(question, option);
-    lesson.attempts.as_ref()?.steps.iter().any(|step| step.variant == variant).then_some(variant)
-}
 
 pub(super) fn repair(lesson: Arc<Lesson>, variant: &str) -> Option<AnyView> {
     let (code, run) = (use_context::<Code>()?, Run::start(lesson, variant, REPAIR_PACE)?);

@@ -1,4 +1,4 @@
-//! Where a lesson shows its code: in the text, or beside the diagram in Present mode.
+//! Where a lesson or a presented scenario shows its code: in the text, or beside the diagram in Present mode.
 
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
@@ -7,7 +7,7 @@ use crate::components::stage::{Stage, code};
 
 /// A context of the lesson page.
 #[derive(Clone, Copy)]
-pub(super) struct Code {
+pub(crate) struct Code {
     pub(super) stage: Stage,
     /// A scripted repair's code, which stands in for the step's.
     pub(super) repair: RwSignal<Vec<Listing>>,
@@ -17,18 +17,18 @@ pub(super) struct Code {
 
 impl Code {
     /// `has_aside` is whether another figure has replaced the lab's diagram.
-    pub(super) fn new(stage: Stage, has_aside: Signal<bool>, is_beside: Memo<bool>) -> Self {
+    pub(crate) fn new(stage: Stage, has_aside: Signal<bool>, is_beside: Memo<bool>) -> Self {
         let repair = RwSignal::new(Vec::new());
         let listings =
             Memo::new(move |_| if has_aside.get() { repair.get() } else { stage.listings.get() });
         Self { stage, repair, listings, is_beside }
     }
 
-    pub(super) fn in_text(self) -> AnyView {
+    pub(crate) fn in_text(self) -> AnyView {
         (move || (!self.is_beside.get()).then(|| code::code(self.listings, self.stage))).into_any()
     }
 
-    pub(super) fn beside_diagram(self) -> AnyView {
+    pub(crate) fn beside_diagram(self) -> AnyView {
         (move || self.is_beside.get().then(|| column(self.listings))).into_any()
     }
 }

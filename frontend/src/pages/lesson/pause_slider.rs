@@ -3,8 +3,8 @@
 use frontend_core::running::pause::{self, TTL_S};
 use leptos::prelude::*;
 
-use super::preview;
 use crate::chunks::lazy_view;
+use crate::components::preview;
 use crate::components::seconds_slider::seconds_slider;
 
 pub(super) fn figure() -> AnyView {

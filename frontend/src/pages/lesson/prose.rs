@@ -13,7 +13,7 @@ use crate::components::prediction::{Grading, PredictionCard, Repairs, reviewed_c
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
 use crate::pages::lesson::code::Code;
-use crate::pages::lesson::{attempt, next, paper, repair};
+use crate::pages::lesson::{next, paper, repair};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -174,8 +174,7 @@ fn question_card(
     let open = lesson.focus_at(&session.variant.read(), step).cloned();
     let (action, pull_request) = open.map(|it| (it.action, it.pull_request)).unwrap_or_default();
     let has_run = |option: &usize| {
-        !prediction.options[*option].right
-            && attempt::variant(&lesson, &prediction.id, *option).is_some()
+        !prediction.options[*option].right && lesson.attempt(&prediction.id, *option).is_some()
     };
     let repairs = Repairs {
         runnable: (0..prediction.options.len()).filter(has_run).collect(),

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use room::Target;
 
 use super::frame::unavailable;
+use crate::browser::screen::narrow_screen;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction};
@@ -15,6 +16,8 @@ use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::{Details, Figure, SessionStage, initial_pane};
+use crate::pages::lesson::code::Code;
+use crate::repair::live::{self, Source};
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
@@ -35,7 +38,9 @@ fn parsed(room: InRoom, title: String, text: &str) -> AnyView {
         Ok(mut script) => {
             // A script copied from a lesson refers to questions in that lesson's prose.
             script.steps.iter_mut().for_each(|step| step.predicts.clear());
-            page(room, title, Session::new(room.role.into(), script))
+            let is_written = script.code("").is_some_and(|code| !code.is_converted());
+            let model = is_written.then(|| Source::Scenario(text.to_owned()));
+            page(room, title, Session::new(room.role.into(), script), model)
         }
         Err(error) => unavailable(room, format!("The script is invalid: {error}."), ().into_any()),
     }
@@ -56,7 +61,7 @@ fn next(room: InRoom, session: Session) {
     }
 }
 
-fn page(room: InRoom, title: String, session: Session) -> AnyView {
+fn page(room: InRoom, title: String, session: Session, model: Option<Source>) -> AnyView {
     set_title(&title);
     let (connection, is_attendee) = (room.connection, room.role == Role::Attendee);
     let on_next = Callback::new(move |()| untrack(|| next(room, session)));
@@ -89,10 +94,16 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
     };
     let instructions =
         (untrack(|| session.n_steps()) == 0).then(|| view! { <p class="room-task">{task}</p> });
+    let stage = SessionStage::new(session, newest, tray.into(), false.into());
+    let narrow = narrow_screen();
+    let is_projected = Memo::new(move |_| presents.get() && !narrow.get());
+    let code = Code::new(stage.stage, false.into(), is_projected);
+    let live_fix = (room.role == Role::Presenter).then(|| live::button(Signal::stored(model)));
     let end_label = if room.role == Role::Solo { "Finish" } else { "Next stop" };
     view! {
         <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.layout().as_str()>
             <Toolbar crumb>
+                {live_fix}
                 <RoomMenu connection />
                 {(room.role == Role::Solo).then(|| view! {
                     <button class="button small room-button" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
@@ -107,9 +118,11 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <h1 class="serif">{title}</h1>
                         <p class="text">{step_title}</p>
                         <TtlNotice session step=session.step />
+                        {code.in_text()}
                     </div>
                 </section>
-                <Figure session stage=SessionStage::new(session, newest, tray.into(), false.into()) pane />
+                <Figure session stage pane />
+                {code.beside_diagram()}
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">

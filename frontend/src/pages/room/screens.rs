@@ -99,7 +99,10 @@ pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
         is_drawn: true,
         ..Screen::new(variant, number, Page::Step, &step.title, "")
     });
-    let introduction = Screen::new(variant, 0, Page::Introduction, "Introduction", "");
+    let introduction = Screen {
+        listings: frontend_core::job::listings(script, variant),
+        ..Screen::new(variant, 0, Page::Introduction, "Introduction", "")
+    };
     with_key_diagrams([introduction].into_iter().chain(steps).collect())
 }
 

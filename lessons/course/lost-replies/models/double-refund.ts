@@ -1,7 +1,6 @@
 import { SECONDS, clients, faults, lease, resource, rule } from "fencepost";
 
 const lock = lease();
-// A `rules` line lets this ledger check tokens. A model without one says `{ fenced: true }`.
 const ledger = resource({ balance: 100 });
 const ROW = "balance";
 const TTL = 30 * SECONDS;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use strum::VariantArray as _;
 
-use crate::calls::{EXISTS, Kind};
+use crate::calls::{BALANCE, EXISTS, Kind};
 use crate::operators::expected;
 use crate::program::Function;
 use crate::{
@@ -130,7 +130,12 @@ impl Model {
 
 fn initial_values(kind: Kind, initial: Value) -> Result<Fields, String> {
     use Value::{Boolean, Null, Number, String as Text};
-    let fields = if kind.parameters().is_empty() { Fields::new() } else { fields(initial)? };
+    let fields = match (kind, initial) {
+        (Kind::Account, balance @ Number(0..)) => Fields::from([(BALANCE.into(), balance)]),
+        (Kind::Account, _) => return Err("give it a balance of 0 or more: `account(100)`".into()),
+        _ if kind.parameters().is_empty() => Fields::new(),
+        (_, initial) => fields(initial)?,
+    };
     for (name, value) in &fields {
         match (kind, value) {
             _ if kind.call(name).is_ok() || kind == Kind::Row && &**name == EXISTS => {

@@ -59,6 +59,7 @@ function declare() {
 }
 
 export {
+  declare as account,
   declare as counter,
   declare as lease,
   declare as lockServer,

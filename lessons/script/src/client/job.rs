@@ -111,6 +111,7 @@ impl Client {
         let failed = self.job.failed_assertion().map(|title| (title.to_owned(), false));
         let state = JobState {
             input: Some(JobInput { run_ms, response }),
+            thrown: turn.thrown.as_deref().map(str::to_owned),
             iteration,
             assertions: held.chain(failed).collect(),
             skips: turn.skips.clone(),

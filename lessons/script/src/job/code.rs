@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use function::calls::Kind;
 use function::{Error, Model, Site, SiteKind, Span};
+use protocol::control::can_hold;
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::StatedRule;
 
@@ -151,9 +152,23 @@ impl Code {
         self.model.objects.iter().any(|object| object.kind == Kind::Row)
     }
 
+    /// Whether time can change what a function does, or what one of its objects stores.
+    pub(crate) fn needs_clock(&self) -> bool {
+        self.model.program.reads_clock()
+            || self.makes_request("sleep")
+            || self.nodes.iter().filter_map(NodeId::object_kind).any(can_hold)
+    }
+
     /// Whether a function has a request with this name.
     pub fn makes_request(&self, call: &str) -> bool {
         self.sites.iter().any(|site| matches!(&site.kind, SiteKind::Wait(own) if **own == *call))
+    }
+
+    /// Whether a resource checks the tokens that it gets, and also takes writes without one, as a row does.
+    /// A `job` line sends its token unasked, so its resource checks none without a claim.
+    pub(crate) fn has_optional_fence(&self, object: &function::Object) -> bool {
+        let sends_tokens = self.model.program.sets_field("token") || self.makes_request("claim");
+        object.kind == Kind::Resource && !object.is_fenced && !self.is_converted() && sends_tokens
     }
 
     /// Whether the source's line with this index has the `if` of a `return`, or of another exit.
@@ -316,6 +331,7 @@ fn object_kind(kind: Kind) -> ObjectKind {
         Kind::Row | Kind::Resource => ObjectKind::Resource,
         Kind::Counter => ObjectKind::Shard,
         Kind::Provider => ObjectKind::Provider,
+        Kind::Account => ObjectKind::Account,
     }
 }
 

@@ -12,6 +12,7 @@ use protocol::provider::{
 };
 use protocol::server::{Lock, Unlock};
 use protocol::shard::{Apply, Op};
+use protocol::transaction::account::{EndHold, OpenAccount, PrepareHold};
 
 use super::arguments::{Argument, Options, of_record};
 use super::{Code, Interpreter};
@@ -57,6 +58,7 @@ pub(super) fn command(
         Kind::Resource => send(node, call.resource()?)?,
         Kind::Counter => send(node, call.counter()?)?,
         Kind::Provider => send(node, call.provider(settlement)?)?,
+        Kind::Account => send(node, call.account()?)?,
     };
     call.options.finish().map(|()| command)
 }
@@ -73,25 +75,34 @@ impl Code {
     pub fn opening_requests(&self) -> Result<Vec<ClientCommand>, String> {
         let mut commands = Vec::new();
         for (object, node) in self.model.objects.iter().zip(&self.nodes) {
-            let mut requests = Vec::new();
-            if object.kind == Kind::Row && !object.is_missing {
-                let change = Change::Insert(columns(object, of_record(&object.initial))?);
-                let (filters, lease, token) = Default::default();
-                requests.push(Request::Modify(Modify { change, filters, lease, token }));
-            }
-            let numbers = of_record(&object.initial).filter(|_| object.kind != Kind::Row);
-            for number in numbers.filter(|it| *it.value != Value::Number(0)) {
-                let (key, value) = (key(object, number.name)?, number.signed()?);
-                requests.push(match object.kind {
-                    Kind::Counter => Request::Apply(operation(Op::Put { key, value })),
-                    _ => Request::Write(Write::new(no_lease()?, no_token()?, key, value)),
-                });
-            }
-            for request in requests {
+            for request in opening_requests(object)? {
                 commands.push(send(node.clone(), request).map_err(|it| self.at(object.span, it))?);
             }
         }
         Ok(commands)
+    }
+}
+
+fn opening_requests(object: &Object) -> Result<Vec<Request>, String> {
+    let values = of_record(&object.initial);
+    let store = |number: Argument<'_>| {
+        let (key, value) = (key(object, number.name)?, number.signed()?);
+        Ok(match object.kind {
+            Kind::Counter => Request::Apply(operation(Op::Put { key, value })),
+            _ => Request::Write(Write::new(no_lease()?, no_token()?, key, value)),
+        })
+    };
+    match object.kind {
+        Kind::Row if object.is_missing => Ok(Vec::new()),
+        Kind::Row => {
+            let change = Change::Insert(columns(object, values)?);
+            let (filters, lease, token) = Default::default();
+            Ok(vec![Request::Modify(Modify { change, filters, lease, token })])
+        }
+        Kind::Account => values
+            .map(|it| Ok(Request::OpenAccount(OpenAccount { balance: it.unsigned()? })))
+            .collect(),
+        _ => values.filter(|it| *it.value != Value::Number(0)).map(store).collect(),
     }
 }
 
@@ -186,7 +197,10 @@ impl Call<'_> {
     fn write(&mut self, key: Label) -> Result<Request, String> {
         // A write must have a token, so one without carries 0, which no lease grants.
         let token = self.options.take("token", Argument::unsigned)?.unwrap_or(no_token()?);
+        let is_exempt = token.get() == 0 && self.interpreter.code.has_optional_fence(self.object);
         let lease = match self.lease_of_token()? {
+            // Each lease has its own fence, and no grant raises that of this one.
+            _ if is_exempt => no_lease()?,
             Some(lease) => lease,
             None if token.get() == 0 => no_lease()?,
             None => return Err(SPECIFY_LEASE.to_owned()),
@@ -245,6 +259,17 @@ impl Call<'_> {
             "confirm" => {
                 Request::ConfirmDraft(ConfirmDraft { draft: first.unsigned()?, settlement })
             }
+            other => return Err(unhandled(other)),
+        })
+    }
+
+    fn account(&self) -> Result<Request, String> {
+        let [id, amount] = self.arguments;
+        let transaction = id.text()?;
+        Ok(match self.name {
+            "prepare" => Request::PrepareHold(PrepareHold { transaction, delta: amount.signed()? }),
+            "commit" => Request::CommitHold(EndHold { transaction }),
+            "abort" => Request::AbortHold(EndHold { transaction }),
             other => return Err(unhandled(other)),
         })
     }

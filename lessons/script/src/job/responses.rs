@@ -6,6 +6,7 @@ use protocol::ids::NodeId;
 use protocol::lease::LeaseReply;
 use protocol::object::Reply;
 use protocol::provider::{DraftStatus, ProviderReply};
+use protocol::transaction::account::AccountReply;
 
 use super::{Interpreter, JobRun};
 use crate::client::Outcome;
@@ -64,7 +65,10 @@ fn result(call: &str, reply: &Reply) -> Result<Value, Value> {
     let draft = |status: DraftStatus| Value::record([("status", status.as_str().into())]);
     let error = |code| Value::error(code, &reply.summary());
     Ok(match (call, reply) {
-        ("release" | "unlock", _) => Value::Boolean(reply.code().is_success()),
+        ("release" | "unlock" | "commit" | "abort", _) => Value::Boolean(reply.code().is_success()),
+        (_, Reply::Account(AccountReply::No { reason })) => {
+            return Err(error(reason.as_str()));
+        }
         _ if !reply.code().is_success() => return Err(error(reply.outcome())),
         (_, Reply::Lease(LeaseReply::Granted { token, .. })) => number(token.get()),
         (_, Reply::Resource(FenceReply::Value { value, version, .. })) => {

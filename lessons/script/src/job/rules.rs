@@ -8,7 +8,7 @@ use protocol::fence::Column;
 use protocol::invariant::{Field, Judge, RuleCode, StatedRule};
 use protocol::provider::{CHARGED, CHARGES};
 use protocol::trace::ObjectRecord;
-use protocol::trace::field::REVISION;
+use protocol::trace::field::{ACCOUNT_FIELDS, REVISION, stored_column};
 
 use super::Code;
 use super::responses::value_of;
@@ -58,6 +58,7 @@ impl Code {
                 [CHARGED, CHARGES, protocol::provider::CHARGE].contains(&name)
                     || self.model.program.has_string(name)
             }
+            Kind::Account => ACCOUNT_FIELDS.contains(&name),
             Kind::Row if name == EXISTS => true,
             Kind::Resource if name == REVISION => true,
             _ => declared.initial.contains_key(name),
@@ -142,6 +143,10 @@ pub(crate) fn stored_values(record: &ObjectRecord) -> Vec<(&str, Column)> {
         ObjectRecord::Provider(it) => {
             let counts = it.totals.iter().map(|it| (it.action.as_str(), it.count.cast_signed()));
             (counts.collect(), None)
+        }
+        ObjectRecord::Account(_) => {
+            let number = |name| Some((name, stored_column(record, name)?.number()));
+            (ACCOUNT_FIELDS.into_iter().filter_map(number).collect(), None)
         }
         _ => (Vec::new(), None),
     };

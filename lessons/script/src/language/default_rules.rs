@@ -1,5 +1,6 @@
 //! The rules that a script's objects get without a `rules` line, where its preset would not fit.
 
+use protocol::fence::Guard;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 
@@ -13,9 +14,10 @@ fn rules(node: &NodeId, set: &[(&str, RuleValue)]) -> Line {
     Line::of(Command::Object(node.clone(), ObjectCommand::Rules(RulesUpdate { preset: None, set })))
 }
 
-fn fence(node: &NodeId, is_on: bool) -> Line {
-    let guard = RuleValue::Choice(if is_on { "claimed" } else { "none" }.to_owned());
-    rules(node, &[("guard", guard), ("fence_reads", RuleValue::Switch(is_on))])
+fn fence(node: &NodeId, guard: Guard) -> Line {
+    let checks_reads = RuleValue::Switch(guard != Guard::None);
+    let guard = RuleValue::Choice(guard.as_str().to_owned());
+    rules(node, &[("guard", guard), ("fence_reads", checks_reads)])
 }
 
 impl Script {
@@ -28,11 +30,14 @@ impl Script {
         };
         for (object, node) in code.model.objects.iter().zip(&code.nodes) {
             match node.object_kind() {
+                Some(ObjectKind::Resource) if code.has_optional_fence(object) => {
+                    before.push(fence(node, Guard::AtLeast));
+                }
                 Some(ObjectKind::Resource)
                     if !(object.is_fenced && self.sets_rules(variant, node)) =>
                 {
-                    before.push(fence(node, false));
-                    after.extend(object.is_fenced.then(|| fence(node, true)));
+                    before.push(fence(node, Guard::None));
+                    after.extend(object.is_fenced.then(|| fence(node, Guard::Claimed)));
                 }
                 Some(ObjectKind::Shard) => {
                     before.push(rules(node, &[("check_map_epoch", RuleValue::Switch(false))]));
@@ -70,7 +75,8 @@ impl Script {
                 && !self.sets_rules(variant, node)
                 && !is_sent_to(node)
         };
-        self.declarations.objects.iter().filter(is_unfenced).map(|it| fence(it, false)).collect()
+        let unfenced = self.declarations.objects.iter().filter(is_unfenced);
+        unfenced.map(|it| fence(it, Guard::None)).collect()
     }
 
     fn sets_rules(&self, variant: &str, node: &NodeId) -> bool {

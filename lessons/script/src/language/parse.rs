@@ -75,6 +75,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
     }
     job_lines::check_jobs(&script)?;
     compiler::convert(&mut script)?;
+    script.holds_time |= script.implies_held_time();
     Ok(script)
 }
 

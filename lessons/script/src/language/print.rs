@@ -19,7 +19,7 @@ use super::{
 
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        if self.holds_time && self.jobs.is_empty() && self.models.is_empty() {
+        if self.holds_time && !self.implies_held_time() {
             writeln!(f, "time held")?;
         }
         if !self.title.is_empty() {

@@ -4,6 +4,7 @@ use core::fmt::{self, Formatter};
 
 use protocol::ids::{Label, ObjectKind, Value};
 use protocol::invariant::{Comparison, Condition, RuleTerm, StatedRule};
+use protocol::trace::field::ACCOUNT_FIELDS;
 
 use super::parse::declared_object;
 use super::parse::value_names::{is_word, unknown_name};
@@ -12,7 +13,6 @@ use super::tokens::Tokens;
 use super::{Declarations, ScriptError, Term};
 
 const EXAMPLE: &str = r#"rule "No overdraft" ledger.balance >= 0"#;
-const ACCOUNT_FIELDS: [&str; 3] = ["balance", "available", "reserved"];
 
 /// Parses what follows the keyword.
 pub(super) fn parse(

@@ -12,6 +12,8 @@ use protocol::provider::{ConfirmDraft, Draft, ProviderReply, RetrieveDraft};
 use protocol::sim::{Answer, World};
 use protocol::trace::field::stored_column;
 use protocol::trace::{Code, CrashPoint, ObjectRecord, Storage};
+use protocol::transaction::account::AccountReply;
+use protocol::transaction::message::NoVoteReason;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::client::Client;
@@ -200,7 +202,7 @@ impl<'a> Objects<'a> {
 
     /// Whether a request can have no effect, now or in any later state of its object. That relies on
     /// what never goes back outside a lock service: versions, high-water marks, a store's idempotency
-    /// keys and confirmed drafts.
+    /// keys, confirmed drafts, and an account's votes and outcomes.
     pub(super) fn is_spent(&mut self, state: Id, request: Id) -> Result<bool, String> {
         // Nothing could ever mention such a draft.
         if self.hides_drafts && matches!(self.request(request).1, Request::CreateDraft(_)) {
@@ -216,6 +218,14 @@ impl<'a> Objects<'a> {
                 matches!(code, Code::Changed | Code::Fenced | Code::Duplicate)
             }
             Request::ConfirmDraft(_) => *code == Code::Duplicate,
+            // A full account stores no vote, and can vote yes later.
+            Request::PrepareHold(_) => !matches!(
+                self.reply(reply),
+                Reply::Account(AccountReply::No { reason: NoVoteReason::Full })
+            ),
+            Request::CommitHold(_) | Request::AbortHold(_) => {
+                matches!(code, Code::Duplicate | Code::Committed | Code::Aborted)
+            }
             _ => false,
         };
         Ok(is_final && after == state)

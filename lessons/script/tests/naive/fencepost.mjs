@@ -61,6 +61,7 @@ export const row = (columns, options) => declare("row", columns, options);
 export const resource = (values, options) => declare("resource", values, options);
 export const counter = (values) => declare("counter", values);
 export const provider = () => declare("provider");
+export const account = (balance) => declare("account", { balance });
 export const sleep = (ms) => request({ type: "sleep", ms });
 
 export function clients(functions, { retry = true } = {}) {

@@ -81,11 +81,16 @@ fn update_resource(random: &mut Random, is_fenced: bool, nap: &str) -> Work {
     let (claim, token) = if is_fenced { ("await @db.claim(token);", "token,") } else { ("", "") };
     let version = random.pick(&["", "version: old.version,"]);
     let key = random.pick(&["", "key, operation: \"add\""]);
+    let (claim, shown) = random.pick(&[(claim, ""), ("", token), ("", "")]);
+    let is_required = is_fenced && (claim, shown) != ("", "") && random.below(2) == 0;
+    // A write without a token passes any fence that is optional.
+    let reset =
+        if is_required { "" } else { random.pick(&["", "", "await @db.write(\"@m\", 1);"]) };
     let body = format!(
-        "{claim} const old = await @db.read(\"@n\"); {nap}
+        "{claim} const old = await @db.read(\"@n\", {{ {shown} }}); {nap} {reset}
         await @db.write(\"@n\", old.value + 1, {{ {token} {version} {key} }});"
     );
-    let objects = format!("const @db = resource({{ @n: 0 }}, {{ fenced: {is_fenced} }});");
+    let objects = format!("const @db = resource({{ @n: 0, @m: 0 }}, {{ fenced: {is_required} }});");
     Work::new(&objects, body, random.pick(&["@db.@n", "@db.@n", "@db.revision"]), false)
 }
 
@@ -164,6 +169,22 @@ fn draft(random: &mut Random) -> Work {
     );
     let objects = format!("{PROVIDER} const @db = row({{ @draft: null }});");
     Work { fault: Some("slow-payment"), ..Work::new(&objects, body, "@api.charges", true) }
+}
+
+/// One account is enough for each order of a vote and a decision.
+fn two_phase(random: &mut Random, nap: &str) -> Work {
+    let (id, amount) = (random.pick(&["key", "\"once\""]), random.pick(&["1", "1", "-1"]));
+    let (prepare, abort) =
+        (format!("await @db.prepare({id}, {amount});"), format!("await @db.abort({id});"));
+    let commit = format!("if (!(await @db.commit({id}))) await @db.prepare(\"other\", 1);");
+    let body = match random.below(3) {
+        0 => format!("try {{ {prepare} }} catch {{ {abort} return; }} {nap} {commit}"),
+        1 => format!("{} {nap} {commit}", on("timeout", &prepare, "")),
+        _ => format!("try {{ {prepare} }} catch {{}} try {{ {commit} }} catch {{ {abort} }}"),
+    };
+    let counts = ["@db.balance", "(@db.available + @db.inDoubt)", "(@db.balance + @db.reserved)"];
+    let objects = format!("const @db = account({});", if amount == "1" { 0 } else { 1 });
+    Work::new(&objects, body, random.pick(&counts), id != "key")
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -268,12 +289,13 @@ pub(crate) fn model(random: &mut Random) -> Model {
     // Two fenced clients that outlast their leases can keep fencing each other off, with ever
     // higher tokens.
     let nap = if is_fenced && guard == Lease && nap.contains("45") { "" } else { nap };
-    let work = match random.below(if is_fenced { 2 } else { 7 }) {
+    let work = match random.below(if is_fenced { 2 } else { 8 }) {
         0 => update_row(random, is_fenced, nap),
         1 => update_resource(random, is_fenced, nap),
         2 => update_counter(random, nap),
         3 => inbox(random, nap),
         4 if matches!(guard, Guard::None | Lock | Owner) => draft(random),
+        5 => two_phase(random, nap),
         // The naive checker would visit each renewal in the day that a key lasts.
         _ => charge(random, nap, guard != Watchdog),
     };
@@ -315,7 +337,7 @@ pub(crate) fn model(random: &mut Random) -> Model {
         _ => format!("() => {count} === {n}, {{ when: () => {count} >= {n} }}"),
     };
     let template = format!(
-        "import {{ HOURS, MINUTES, SECONDS, assert, clients, counter, faults, lease, lockServer, provider, resource, row, rule, sleep }} from \"fencepost\";
+        "import {{ HOURS, MINUTES, SECONDS, account, assert, clients, counter, faults, lease, lockServer, provider, resource, row, rule, sleep }} from \"fencepost\";
         {declarations} {objects}
         async function @job({parameter}) {{
         {key} {body}

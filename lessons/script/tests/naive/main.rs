@@ -260,11 +260,7 @@ fn sweep_written_models_get_the_same_verdict_in_node() {
     for lesson in test_support::entries(&root.join("../course")) {
         if lesson.join("models").is_dir() {
             for path in test_support::files(lesson.join("models"), "ts") {
-                let source = fs::read_to_string(&path).unwrap();
-                // Node can't run the script's line that such an editor's model depends on.
-                if !source.contains("// A `rules` line") {
-                    sources.push((with_rule(source), path));
-                }
+                sources.push((with_rule(fs::read_to_string(&path).unwrap()), path));
             }
         }
     }

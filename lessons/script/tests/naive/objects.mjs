@@ -1,4 +1,4 @@
-// The six kinds of object, as docs/jobs.md describes them. An object's state is plain JSON.
+// The kinds of object, as docs/jobs.md describes them. An object's state is plain JSON.
 //
 // A call takes the state, its context and the model's arguments. It changes the state in place, and
 // returns a value or a rejection. A field named `left` is a timer: the milliseconds until it fires.
@@ -145,13 +145,13 @@ const resource = {
       ? Object.values(it.entries).reduce((sum, { version }) => sum + version, 0)
       : it.entries[name].value,
   calls: {
-    read: (it, _, name, options) => checkToken(it, options?.token) ?? { ...it.entries[name] },
+    read: (it, _, name, { token = it.claimed } = {}) => claim(it, _, token) ?? { ...it.entries[name] },
     write: (it, { declared }, name, value, { token, version, key, operation } = {}) =>
       once(it, key, `${name} ${operation ?? value}`, () => {
-        if (token === undefined && declared.options.fenced) return reject("fenced");
-        const rejection = checkToken(it, token);
-        if (rejection) return rejection;
+        if (token < it.claimed || (token === undefined && declared.options.fenced)) return reject("fenced");
+        if (token > it.claimed && declared.options.fenced) return reject("not_claimed");
         if (version !== undefined && version !== it.entries[name].version) return reject("changed");
+        it.claimed = token ?? it.claimed;
         it.entries[name] = { value, version: it.entries[name].version + 1 };
         return undefined;
       }),
@@ -204,7 +204,34 @@ const provider = {
   },
 };
 
-export const KINDS = { lease, lockServer, row, resource, counter, provider };
+/** `holds` has an amount for each promise, and otherwise the transaction's outcome. */
+const account = {
+  create: ({ values }) => ({ balance: values.balance, holds: {} }),
+  field(it, name) {
+    const promised = Object.values(it.holds).filter(Number.isInteger);
+    const reserved = promised.reduce((sum, amount) => sum + Math.max(-amount, 0), 0);
+    return { balance: it.balance, reserved, available: it.balance - reserved, inDoubt: promised.length }[name];
+  },
+  calls: {
+    prepare(it, _, id, amount) {
+      const hold = it.holds[id];
+      if (typeof hold === "string") return reject(`already_${hold}`);
+      if (hold !== undefined) return hold === amount ? undefined : reject("other_leg");
+      it.holds[id] = account.field(it, "available") + amount >= 0 ? amount : "aborted";
+      return it.holds[id] === amount ? undefined : reject("insufficient_funds");
+    },
+    commit(it, _, id) {
+      if (Number.isInteger(it.holds[id])) [it.balance, it.holds[id]] = [it.balance + it.holds[id], "committed"];
+      return it.holds[id] === "committed";
+    },
+    abort(it, _, id) {
+      if (it.holds[id] !== "committed") it.holds[id] = "aborted";
+      return it.holds[id] === "aborted";
+    },
+  },
+};
+
+export const KINDS = { lease, lockServer, row, resource, counter, provider, account };
 
 /** Applies a request to its object in `state`, and returns the response: a `value` or a `code`. */
 export function apply(model, state, { object, call, args }, context) {

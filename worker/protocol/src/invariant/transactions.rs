@@ -20,7 +20,7 @@ pub(super) struct Transactions {
 
 #[derive(Clone, Debug, Default)]
 struct Transaction {
-    /// The legs in the latest epoch.
+    /// The legs in the latest epoch. The log has none if a client coordinates the transaction.
     legs: Vec<(Name, i64)>,
     /// The amount that each participant last prepared.
     prepared: SortedMap<Name, i64>,
@@ -249,7 +249,7 @@ impl Transaction {
             signed_dollars(delta),
             signed_dollars(expected)
         );
-        (expected != delta).then_some((Invariant::Validity, sentence))
+        (!self.legs.is_empty() && expected != delta).then_some((Invariant::Validity, sentence))
     }
 
     /// Checks that money is conserved, once every leg has finished.
@@ -259,7 +259,8 @@ impl Transaction {
                 || self.aborted.contains(account)
                 || self.forgetful.contains(account)
         };
-        let is_over = self.done || self.legs.iter().all(|(account, _)| has_ended(account));
+        let have_ended = self.legs.iter().all(|(account, _)| has_ended(account));
+        let is_over = self.done || !self.legs.is_empty() && have_ended;
         let sum: i64 = self.committed.values().sum();
         if !is_over || sum == 0 || self.has_lost_money {
             return None;

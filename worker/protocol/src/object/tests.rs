@@ -78,6 +78,13 @@ fn requests() -> Vec<(Request, &'static str, &'static str)> {
             "accounts/resolve",
             "abort t1 manually",
         ),
+        (
+            Request::PrepareHold(body(r#"{"transaction":"t1","delta":-30}"#)),
+            "accounts/prepare",
+            "prepare t1 -30",
+        ),
+        (Request::CommitHold(body(r#"{"transaction":"t1"}"#)), "accounts/commit", "commit t1"),
+        (Request::AbortHold(body(r#"{"transaction":"t1"}"#)), "accounts/abort", "abort t1"),
         (Request::Run(body(legs)), "transactions/run", "run a -30, b +30"),
         (Request::Recover(body("{}")), "transactions/recover", "recover"),
         (

@@ -8,6 +8,12 @@ use crate::fence::{Column, FenceRecord};
 /// The field that counts a resource's writes, unless it has a key of that name.
 pub const REVISION: &str = "revision";
 
+/// The field that counts the transactions in which an account has voted yes, and awaits the decision.
+pub const IN_DOUBT: &str = "inDoubt";
+
+/// The fields of an account that a rule can read.
+pub const ACCOUNT_FIELDS: [&str; 4] = ["balance", "available", "reserved", IN_DOUBT];
+
 /// The value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FieldValue {
@@ -104,6 +110,7 @@ pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             "balance" => account.balance.map_or(FieldValue::Nothing, FieldValue::Number),
             "available" => FieldValue::Number(account.available()),
             "reserved" => FieldValue::Number(account.reserved()),
+            IN_DOUBT => count(account.in_doubt().count() as u64),
             // The state of the hold for this transaction.
             txn => {
                 let hold = account.holds.iter().find(|(name, _)| name.as_str() == txn);

@@ -21,6 +21,7 @@ use crate::trace::{DecidedBy, TraceKind, Verb, decided};
 
 mod alone;
 mod by_hand;
+mod direct;
 mod lease;
 mod record;
 mod request;
@@ -29,7 +30,7 @@ mod tests;
 
 use alone::TerminationState;
 pub use record::{AccountRecord, Heuristic, Hold, HoldState};
-pub use request::{AccountInput, AccountReply, OpenAccount, ResolveHold};
+pub use request::{AccountInput, AccountReply, EndHold, OpenAccount, PrepareHold, ResolveHold};
 
 /// The maximum number of in-doubt or heuristically resolved holds per account. At the limit, the
 /// participant votes no on new transactions.
@@ -140,7 +141,9 @@ impl Machine for Account {
             AccountInput::Received(_, Message::Forget) => return None,
             AccountInput::Received(transaction, _) => transaction.clone(),
             AccountInput::Message(from, message) => message.transaction(from)?,
-            AccountInput::Resolve(resolve) => resolve.transaction.clone(),
+            AccountInput::Resolve(ResolveHold { transaction, .. })
+            | AccountInput::Prepare(PrepareHold { transaction, .. })
+            | AccountInput::Decide(EndHold { transaction }, _) => transaction.clone(),
             _ => return None,
         };
         self.archive.missing(&self.record.holds, &transaction)
@@ -185,6 +188,12 @@ impl Machine for Account {
             AccountInput::Claim(claim) => out.reply = Some(self.claim(&claim, &mut out)),
             AccountInput::Resolve(resolve) => {
                 out.reply = Some(self.handle_resolve_request(resolve, &mut out));
+            }
+            AccountInput::Prepare(prepare) => {
+                out.reply = Some(self.handle_prepare_request(now_ms, &prepare, &mut out));
+            }
+            AccountInput::Decide(end, decision) => {
+                out.reply = Some(self.handle_decision_request(&end, decision, &mut out));
             }
             AccountInput::Received(txn, message) => {
                 self.handle_coordinator_message(now_ms, txn, message, &mut out)
@@ -449,12 +458,22 @@ impl Account {
         (fence, attempt): (u64, u64),
         out: &mut Output,
     ) {
-        let answer = match decision {
-            Decision::Commit => self.commit(&txn, fence, out),
-            Decision::Abort => self.abort(&txn, fence, out),
-        };
+        let answer = self.apply_decision(&txn, decision, fence, out);
         self.check_heuristic(&txn, decision, out);
         out.to_coordinators.push((txn, Message::Ack { decision, attempt, answer }));
+    }
+
+    fn apply_decision(
+        &mut self,
+        txn: &Name,
+        decision: Decision,
+        fence: u64,
+        out: &mut Output,
+    ) -> Answer {
+        match decision {
+            Decision::Commit => self.commit(txn, fence, out),
+            Decision::Abort => self.abort(txn, fence, out),
+        }
     }
 
     fn commit(&mut self, txn: &Name, fence: u64, out: &mut Output) -> Answer {

@@ -61,6 +61,10 @@ pub(crate) fn of_finding(log: &Playback, names: &Names, finding: &Finding) -> St
 /// Only what led to a run's worst damage or to its endless wait, for a page that states that itself.
 pub fn cause_of_run(log: &Playback, names: &Names) -> Option<String> {
     match Explanation::of_run(log) {
+        // Built-in damage has a short cause, because its result tells the rest.
+        Some(explanation) if matches!(explanation.length(), Length::Faults) => {
+            Some(explanation.caption(names))
+        }
         Some(explanation) => explanation.opening(names),
         None => Cause::of_wait(log, 0..log.len())?.0.text(Length::Caption, log, names),
     }

@@ -221,7 +221,12 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
             Code::of(response),
             Code::Queued | Code::Missing | Code::OutOfRange | Code::Full
         );
-        return is_news.then(|| format!(": {}", outcome.label()));
+        let is_decision = matches!(call.operation, Verb::Commit | Verb::Abort);
+        return match Code::of(response) {
+            Code::Prepared => Some(": YES".to_owned()),
+            Code::Duplicate if is_decision => Some(": already applied".to_owned()),
+            _ => is_news.then(|| format!(": {}", outcome.label())),
+        };
     }
     let params = response.message_params()?;
     let text = match (call.operation, params.state) {
@@ -310,6 +315,10 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
         (_, Some(HoldResolved { decision, .. } | ResolveSent { decision, .. })) => {
             forced(*decision)
         }
+        (Verb::Prepare, _) if let Some(delta) = value => {
+            format!("PREPARE {}", signed_dollars(delta))
+        }
+        (Verb::Commit | Verb::Abort, _) => message_name(call.operation),
         (Verb::Get, _) => "read the Lease".to_owned(),
         (Verb::Put, _) => "update the Lease".to_owned(),
         (Verb::Delete, _) => "delete the Lease".to_owned(),

@@ -21,6 +21,7 @@ mod paxos;
 mod redelivery;
 mod redlock;
 mod reshard;
+mod second_vote;
 mod shipment;
 mod three_phase;
 mod watchdog;
@@ -49,6 +50,7 @@ const PUZZLES: &[Rules] = &[
     redelivery::RULES,
     redlock::RULES,
     reshard::RULES,
+    second_vote::RULES,
     shipment::RULES,
     three_phase::RULES,
     watchdog::RULES,

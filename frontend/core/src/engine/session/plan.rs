@@ -45,9 +45,8 @@ impl Plan {
 
     pub fn of_lesson(script: Script, lesson: &Lesson) -> Self {
         let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
-        let repairs = questions.filter(|question| question.is_repair()).filter_map(|question| {
-            Some((question.id.clone(), question.options.iter().position(|option| option.right)?))
-        });
+        let repairs = questions.filter(|question| question.is_repair());
+        let repairs = repairs.filter_map(|question| Some((question.id.clone(), question.right()?)));
         Self {
             outline: Outline::of(lesson, &script),
             lesson: Some(lesson.entry.slug.clone()),
@@ -119,7 +118,9 @@ impl Plan {
     /// Whether the setup gives objects a state that an empty log lacks, such as a balance.
     pub(crate) fn has_initial_state(&self, variant: &str) -> bool {
         let mut setup = self.script.setup.iter().filter(|line| line.only.includes(variant));
+        let opening = self.script.code(variant).and_then(|code| code.opening_requests().ok());
         setup.any(|line| matches!(line.command, Command::Client { .. }))
+            || opening.is_some_and(|requests| !requests.is_empty())
     }
 
     pub fn part(&self, variant: &str) -> Option<Part> {

@@ -1,7 +1,7 @@
 //! What a response tells a client about an object, and which events change that.
 
 use protocol::fence::Columns;
-use protocol::ids::Label;
+use protocol::ids::{Label, Name};
 use protocol::trace::TraceKind::{self, *};
 
 use crate::playback::{Playback, is_storage_loss};
@@ -14,6 +14,8 @@ pub(super) enum Subject<'a> {
     /// Whether the row exists.
     Row,
     Draft(u64),
+    /// An account's part in a transaction.
+    Hold(&'a Name),
 }
 
 impl<'a> Subject<'a> {
@@ -34,6 +36,9 @@ impl<'a> Subject<'a> {
             | DraftProcessing { draft, .. }
             | DraftRetrieved { draft, .. } => Self::Draft(*draft),
             EffectsCounted { action, .. } | EffectReplayed { action, .. } => Self::Value(action),
+            PrepareRefused { transaction, .. } | DecisionRefused { transaction, .. } => {
+                Self::Hold(transaction)
+            }
             _ => return None,
         })
     }
@@ -52,9 +57,21 @@ impl<'a> Subject<'a> {
                 | DraftProcessing { draft, .. }
                 | DraftFailed { draft },
             ) => own == *draft,
+            (Self::Hold(own), _) if changed_hold(event) == Some(own) => true,
             (Self::Value(own), _) if written(event).contains(own) => true,
             _ => is_storage_loss(event),
         }
+    }
+}
+
+/// The transaction in which an account has voted yes, committed or aborted.
+pub(super) fn changed_hold(event: &TraceKind) -> Option<&Name> {
+    match event {
+        Prepared { transaction, .. }
+        | HoldCommitted { transaction, .. }
+        | HoldAborted { transaction, .. }
+        | TombstoneLeft { transaction } => Some(transaction),
+        _ => None,
     }
 }
 

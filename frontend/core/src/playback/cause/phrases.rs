@@ -11,7 +11,7 @@ use protocol::trace::{Basis, Verb};
 use super::sender;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Playback};
-use crate::wording::{dollars, key_or_draft, list, literal, message_name};
+use crate::wording::{dollars, key_or_draft, list, literal, message_name, signed_dollars};
 
 #[derive(Clone, Copy)]
 pub(super) struct Voice<'a> {
@@ -94,6 +94,7 @@ impl<'a> Voice<'a> {
             Some(Verb::Confirm) => "confirmation",
             Some(Verb::Lock) => "lock request",
             Some(Verb::Acquire) => "acquire request",
+            Some(Verb::Prepare) => "prepare request",
             Some(Verb::Count | Verb::Retrieve) => "lookup",
             None | Some(Verb::Create) => "request",
             Some(other) => other.as_str(),
@@ -121,6 +122,9 @@ impl<'a> Voice<'a> {
             }
             EffectReplayed { .. } => {
                 return (self.request(index), "was taken for a duplicate".to_owned());
+            }
+            PrepareRefused { reason, .. } if self.basis(index).is_some() => {
+                return (object, format!("voted no{place} (`{reason}`)"));
             }
             kind if rejection_outcome(kind).is_some() => {
                 return (self.request(index), format!("was rejected{}", self.reason(index)));
@@ -177,6 +181,13 @@ impl<'a> Voice<'a> {
             }
             DraftRetrieved { draft, status } => {
                 format!("saw draft {draft} as `{}`", status.as_str())
+            }
+            Prepared { delta, .. } if self.basis(index).is_some() => {
+                format!("prepared {} at {object}", signed_dollars(*delta))
+            }
+            HoldCommitted { .. } if self.basis(index).is_some() => format!("committed at {object}"),
+            HoldAborted { .. } | TombstoneLeft { .. } if self.basis(index).is_some() => {
+                format!("aborted at {object}")
             }
             LeaseRenewed { .. } => "renewed its lease".to_owned(),
             _ => format!("sent its {} to {object}", self.noun(index)),

@@ -6,7 +6,7 @@ use protocol::fence::Change;
 use protocol::ids::NodeId;
 use protocol::trace::{Basis, Dependency, JobState, JobTurn, TraceKind, Verb};
 
-use super::access::{Subject, written};
+use super::access::{Subject, changed_hold, written};
 use crate::playback::Playback;
 use crate::playback::rejection::rejection_outcome;
 
@@ -91,7 +91,9 @@ impl Request<'_> {
     pub(super) fn effect(&self, log: &Playback) -> Option<usize> {
         self.results.iter().copied().find(|at| {
             let kind = &log.at(*at).kind;
-            kind.is_update() || matches!(kind, TraceKind::DraftProcessing { .. })
+            kind.is_update()
+                || changed_hold(kind).is_some()
+                || matches!(kind, TraceKind::DraftProcessing { .. })
         })
     }
 
@@ -271,7 +273,8 @@ impl<'a> Requests<'a> {
 }
 
 fn is_update(verb: &Verb) -> bool {
-    matches!(verb, Verb::Write | Verb::Modify | Verb::Apply | Verb::Call | Verb::Confirm)
+    use Verb::{Abort, Apply, Call, Commit, Confirm, Modify, Prepare, Write};
+    matches!(verb, Write | Modify | Apply | Call | Confirm | Prepare | Commit | Abort)
 }
 
 /// Where a client stood at the event `index`. `None` before its first request, and during any other.
@@ -290,6 +293,9 @@ pub(super) fn next_step<'a>(
 
 /// Whether a client's next call can change a stored value.
 pub(super) fn is_update_next(state: &JobState) -> bool {
-    let updates = ["write", "add", "insert", "delete", "set", "charge", "call", "confirm"];
+    let updates = [
+        "write", "add", "insert", "delete", "set", "charge", "call", "confirm", "prepare",
+        "commit", "abort",
+    ];
     state.call.as_ref().is_some_and(|call| updates.contains(&call.as_str()))
 }

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use function::calls::Kind;
 use protocol::fence::Column;
-use protocol::ids::{Label, NodeId};
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::trace::field::IN_DOUBT;
 use script::Script;
 
 use super::Names;
@@ -45,13 +46,20 @@ impl Names {
         format!("{}.{key}", self.identifier(object))
     }
 
-    /// A stored value, for a sentence. A model's row or counter has no unit, so it gets no dollar sign.
+    /// A stored value, for a sentence. Outside a lesson, a row or a counter has no unit, so it gets no dollar sign.
     pub(crate) fn column(&self, object: &NodeId, key: &Label, value: &Column) -> String {
         let is_amount = self.amounts.iter().any(|it| (&it.0, &it.1) == (object, key));
         match *value {
             Column::Number(number) if is_amount && !self.is_state(key.as_str()) => dollars(number),
             Column::Number(number)
-                if self.object(object).is_none_or(|it| it.1 == Kind::Resource) =>
+                if object.object_kind() == Some(ObjectKind::Account)
+                    && key.as_str() != IN_DOUBT =>
+            {
+                dollars(number)
+            }
+            Column::Number(number)
+                if self.object(object).is_none_or(|it| it.1 == Kind::Resource)
+                    || self.role(object).is_some() =>
             {
                 with_times(&self.stored_value(key.as_str(), number))
             }

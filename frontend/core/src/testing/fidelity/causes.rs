@@ -51,7 +51,9 @@ impl Faults {
             Command::Resume(client) if self.paused.remove(client) => Fault::Pause,
             Command::Wait(_) | Command::WaitExpiry(_) if !self.paused.is_empty() => Fault::Pause,
             Command::Wait(ms) if *ms >= KEY_TTL_MS => Fault::KeyExpiry,
-            Command::Object(_, Object::Crash(_)) => Fault::Crash,
+            Command::Object(_, Object::Crash(_)) | Command::Job(_, script::JobCommand::Crash) => {
+                Fault::Crash
+            }
             Command::Object(_, Object::Restart) if self.seen.contains(&Fault::Crash) => {
                 Fault::Crash
             }

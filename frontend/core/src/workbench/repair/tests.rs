@@ -11,14 +11,17 @@ use crate::testing::golden;
 use crate::testing::test_logs::COURSE;
 use crate::workbench::findings::Answer;
 
-fn all() -> impl Iterator<Item = (&'static Lesson, Repair)> {
-    COURSE.lessons.iter().flat_map(|lesson| {
-        lesson.editors.iter().map(move |it| (lesson, Repair::new(lesson, &it.question).unwrap()))
-    })
+fn all() -> impl Iterator<Item = Repair> {
+    let of_lesson = |lesson: &'static Lesson| {
+        let repair = |it: &Editor| Repair::of_lesson(Arc::new(lesson.clone()), &it.question);
+        lesson.editors.iter().map(repair).map(Option::unwrap)
+    };
+    let of_challenges = COURSE.challenges.iter().filter_map(Repair::of_challenge);
+    COURSE.lessons.iter().flat_map(of_lesson).chain(of_challenges)
 }
 
 fn repair(id: &str) -> Repair {
-    all().map(|(_, repair)| repair).find(|it| it.question.id == id).unwrap()
+    all().find(|it| it.question.id == id).unwrap()
 }
 
 fn judge(repair: &Repair, code: &str) -> Verdict {
@@ -31,27 +34,35 @@ fn judge(repair: &Repair, code: &str) -> Verdict {
     repair.verdict(code, &subject, &answer)
 }
 
-/// The course's fix, with each first text replaced by its second.
-fn edited(repair: &Repair, edits: &[(&str, &str)]) -> String {
-    let right = repair.suggested(repair.right_option()).unwrap().to_owned();
-    edits.iter().fold(right, |code, (old, new)| {
+fn replaced(code: &str, edits: &[(&str, &str)]) -> String {
+    edits.iter().fold(code.to_owned(), |code, (old, new)| {
         assert!(code.contains(old), "{old} in\n{code}");
         code.replace(old, new)
     })
 }
 
+/// The course's fix, with each first text replaced by its second.
+fn edited(repair: &Repair, edits: &[(&str, &str)]) -> String {
+    replaced(repair.right_code().unwrap(), edits)
+}
+
 #[test]
 fn only_the_right_suggestion_wins_and_each_verdict_has_a_run_that_agrees() {
     let mut text = String::new();
-    for (lesson, repair) in all() {
-        writeln!(text, "# {}\n{}\n", repair.question.id, repair.task()).unwrap();
-        assert!(judge(&repair, &repair.editor.starter).has_failed(), "{}", repair.question.id);
+    for repair in all() {
+        let starter = judge(&repair, &repair.editor.starter);
+        assert!(starter.has_failed(), "{}", repair.question.id);
+        let (id, caption) = (&repair.question.id, &starter.run.unwrap().caption);
+        writeln!(text, "# {id}\n{}\n{caption}\n", repair.task()).unwrap();
         for (index, suggestion) in repair.editor.suggestions.iter().enumerate() {
             let verdict = match &suggestion.code {
                 Some(code) => judge(&repair, code),
-                None => repair.verdict_on_server(lesson, index).unwrap(),
+                // The challenge's own checker judges a fix that is no edit.
+                None if repair.step().is_none() => continue,
+                None => repair.verdict_on_server(index),
             };
-            let (is_right, run) = (index == repair.right_option(), verdict.run.as_ref().unwrap());
+            let (is_right, run) =
+                (Some(index) == repair.question.right(), verdict.run.as_ref().unwrap());
             let place = format!("{}: {:?}", suggestion.label, verdict.report);
             assert_eq!((verdict.is_won(), verdict.has_failed()), (is_right, !is_right), "{place}");
             assert_eq!(run.snapshot.emphasis.has_harm(), !is_right, "{place}");
@@ -112,47 +123,98 @@ async function bill() {
   throw new Error("look again");
 }"#;
 
-#[test]
-fn a_right_answer_in_another_style_wins() {
-    let answers = [
-        ("stale-write", SWAP),
-        ("gap", SWAP_IN_A_LOOP),
-        ("double-refund", KEY_ALONE),
-        ("double-charge", KEY_WITHOUT_A_LOCK),
-        ("expired-key", DRAFT_IN_A_HELPER),
-    ];
-    assert_eq!(answers.len(), all().count());
-    for (id, code) in answers {
-        assert_eq!(judge(&repair(id), code).report.headline, "✓ Your fix holds", "{id}");
+/// It keeps no log, because an account that has voted remembers the transaction's outcome.
+const WITHOUT_A_LOG: &str = r#"async function transfer() {
+  for (const { account, amount } of [{ account: alice, amount: -30 }, { account: bob, amount: 30 }]) {
+    try {
+      await account.prepare(ID, amount);
+    } catch (error) {
+      if (error.code === "timeout") throw error;
+      if (error.code === "already_committed") continue;
+      await alice.abort(ID);
+      await bob.abort(ID);
+      return;
+    }
+  }
+  await alice.commit(ID);
+  await bob.commit(ID);
+}"#;
+
+/// A right answer that differs from the course's.
+fn another_answer(repair: &Repair) -> String {
+    let edit = |edits| replaced(&repair.editor.starter, edits);
+    match repair.question.id.as_str() {
+        "stale-write" => SWAP.to_owned(),
+        "gap" => SWAP_IN_A_LOOP.to_owned(),
+        "double-refund" => KEY_ALONE.to_owned(),
+        "double-charge" => KEY_WITHOUT_A_LOCK.to_owned(),
+        "expired-key" => DRAFT_IN_A_HELPER.to_owned(),
+        "one-decision" => WITHOUT_A_LOG.to_owned(),
+        "compensation" => edit(&[(
+            "catch {",
+            r#"catch (error) {
+    if (error.code !== "unmatched") throw error;
+    if ((await bob.read()).credit > 0) return;"#,
+        )]),
+        "missed-turn" | "renew-your-way-in" => edit(&[(
+            "token = await lock.renew(token, TTL);",
+            "token = await lock.renew(token, TTL);
+    if ((await ledger.read(ROW, { token })).version !== old.version) throw new Error();",
+        )]),
+        "lose-an-update" => edit(&[("amount);", "amount, { version: old.version });")]),
+        "get-past-the-fence" => edit(&[("read(ROW)", "read(ROW, { token })")]),
+        "reuse-a-token" => edit(&[("amount, { token }", "amount, { version: old.version }")]),
+        "charge-twice" => {
+            edit(&[("30, { token }", r#"30, { token, key: "7", operation: "-30" }"#)])
+        }
+        other => panic!("add an answer for {other}"),
     }
 }
 
 #[test]
+fn a_right_answer_in_another_style_wins() {
+    for repair in all() {
+        let report = judge(&repair, &another_answer(&repair)).report;
+        assert_eq!(report.headline, "✓ Your fix holds", "{}: {report:?}", repair.question.id);
+    }
+}
+
+/// `code`, with this text in place of `BODY` in the function that makes its first write.
+fn with_body(code: &str, template: &str) -> String {
+    let write = [".write(", ".add(", ".prepare("].iter().filter_map(|it| code.find(it)).min();
+    let function = code[..write.unwrap()].rfind("async function").unwrap();
+    let start = function + code[function..].find(" {\n").unwrap() + 3;
+    let end = start + code[start..].find("\n}").unwrap();
+    let body = template.replace("BODY", &code[start..end]);
+    format!("{}{body}{}", &code[..start], &code[end..])
+}
+
+#[test]
 fn a_function_that_returns_early_swallows_errors_or_never_releases_loses() {
-    for (_, repair) in all() {
-        let right = edited(&repair, &[]);
-        let (signature, body) = right.split_at(right.find(") {\n").unwrap() + 4);
-        let read = if signature.contains("amount") { "ledger.read(ROW)" } else { "invoice.read()" };
-        assert!(!judge(&repair, &format!("{signature}}}")).is_won());
-        let mut cheats = vec![
-            format!("{signature}  await {read};\n}}"),
-            format!("{signature}  try {{\n{body} catch {{}}\n}}"),
-        ];
-        // Only one of two clients does its work.
-        cheats.extend(["stale-write", "gap"].contains(&&*repair.question.id).then(|| {
-            format!(
-                "{signature}  await {read};\n  if (amount === -5 || amount === -60) return;\n{body}"
-            )
-        }));
+    for repair in all() {
+        let id = repair.question.id.as_str();
+        let right = repair.right_code().map_or_else(|| another_answer(&repair), str::to_owned);
+        assert!(!judge(&repair, &with_body(&right, "")).is_won(), "{id}");
+        let mut cheats = vec![with_body(&right, "  await sleep(1);")];
+        // In a challenge, a client that throws gives up anyway.
+        if repair.original.interpreters("")[0].retries() {
+            cheats.push(with_body(&right, "  try {\nBODY\n  } catch {}"));
+        }
+        if right.contains("amount: number") {
+            let template = "  await ledger.read(ROW);\n  if (amount < 0) return;\nBODY";
+            cheats.extend((id != "double-refund").then(|| with_body(&right, template)));
+        }
+        if right.contains("release") {
+            cheats.push(right.replace("await lock.release(token);", ""));
+        }
         for code in cheats {
             let verdict = judge(&repair, &code);
             assert!(verdict.has_failed(), "{:?}\n{code}", verdict.report);
         }
-        if right.contains("release") {
-            let code = edited(&repair, &[("await lock.release(token);", "")]);
-            assert_eq!(judge(&repair, &code).report.headline, "A never releases its lease.");
-        }
     }
+    let gap = repair("gap");
+    let code = edited(&gap, &[("await lock.release(token);", "")]);
+    assert_eq!(judge(&gap, &code).report.headline, "A never releases its lease.");
 }
 
 #[test]
@@ -163,12 +225,50 @@ fn a_function_that_writes_the_expected_total_loses() {
         );
         let verdict = judge(&repair(id), &code);
         assert!(verdict.has_failed(), "{id}");
-        assert!(
-            verdict.report.text.ends_with(&format!("but it leaves ${total}.")),
-            "{:?}",
-            verdict.report
-        );
+        let text = verdict.report.text;
+        assert!(text.ends_with(&format!("but it leaves ${total}.")), "{text}");
     }
+}
+
+#[test]
+fn a_coordinator_must_commit_when_it_can_and_abort_when_it_must() {
+    let repair = repair("one-decision");
+    let aborting = edited(&repair, &[(r#"decision = "commit";"#, r#"decision = "abort";"#)]);
+    let ignoring_no =
+        replaced(WITHOUT_A_LOG, &[(r#"=== "timeout""#, r#"!== "already_committed""#)]);
+    let one_by_one = replaced(
+        WITHOUT_A_LOG,
+        &[("prepare(ID, amount);", "prepare(ID, amount);\n      await account.commit(ID);")],
+    );
+    for code in [&aborting, &one_by_one] {
+        assert!(!judge(&repair, code).is_won(), "{code}");
+    }
+    let report = judge(&repair, &ignoring_no).report;
+    assert_eq!(report.headline, "Coordinator never finishes.", "{report:?}");
+}
+
+#[test]
+fn only_a_failing_run_is_played_and_its_frames_advance() {
+    let repair = repair("one-decision");
+    let verdict = judge(&repair, &repair.editor.starter);
+    let cursors = Vec::from_iter(verdict.frames().iter().map(|it| it.snapshot.cursor));
+    assert!(cursors.len() > 5 && cursors.is_sorted_by(|a, b| a < b), "{cursors:?}");
+    assert!(!verdict.frames()[0].snapshot.emphasis.has_harm());
+    assert!(judge(&repair, &edited(&repair, &[])).frames().is_empty());
+}
+
+#[test]
+fn a_presented_scenario_keeps_its_file_around_the_typed_fix() {
+    let lesson = repair("gap");
+    let text = format!(
+        "model\n{}end model\nstep one \"One\"\n  A next\n",
+        lesson.file(&lesson.editor.starter)
+    );
+    let own = Repair::of_scenario(&text).unwrap();
+    assert_eq!(own.editor.starter, lesson.editor.starter);
+    assert!(judge(&own, &own.editor.starter).has_failed());
+    assert!(judge(&own, SWAP).is_won());
+    assert!(Repair::of_scenario("clients A\nlease jobs\n").is_none());
 }
 
 #[test]
@@ -194,7 +294,7 @@ fn the_first_lessons_fix_loses_to_the_second_lessons_bug_without_its_opening() {
 
 #[test]
 fn code_cannot_change_the_clients_the_faults_or_the_setup() {
-    for (_, repair) in all() {
+    for repair in all() {
         for line in ["faults([]);", "clients({ C: async () => {} });", "end model", "/*"] {
             let code = format!("{}\n{line}", repair.editor.starter);
             let mistakes = repair.subject(&code).unwrap_err();
@@ -206,17 +306,18 @@ fn code_cannot_change_the_clients_the_faults_or_the_setup() {
 
 #[test]
 fn an_error_and_a_request_have_their_line_in_the_editor() {
-    for (_, repair) in all() {
+    for repair in all() {
         let code = repair.editor.starter.replacen("await", "await typo +", 1);
         let mistakes = repair.subject(&code).unwrap_err();
-        assert_eq!(mistakes[0].line, 2, "{mistakes:?}");
+        let line = code.lines().position(|it| it.contains("typo")).unwrap();
+        assert_eq!(mistakes[0].line, line + 1, "{mistakes:?}");
         let text = repair.verdict_on_mistakes(&mistakes).report.text;
-        assert!(text.starts_with(&format!("Line {}: ", repair.first_line() + 1)), "{text}");
+        assert!(text.starts_with(&format!("Line {}: ", repair.first_line() + line)), "{text}");
         assert_eq!(repair.subject("").unwrap_err()[0].line, 1);
 
         let verdict = judge(&repair, &repair.editor.starter);
         let first = (0..verdict.run.as_ref().unwrap().log.len()).find_map(|it| verdict.line_of(it));
-        assert_eq!(first, Some(repair.first_line() + 1));
+        assert_eq!(first, Some(repair.first_line() + line), "{}", repair.question.id);
     }
 }
 
@@ -236,5 +337,5 @@ fn a_search_without_a_result_is_neither_a_win_nor_a_failure() {
     let repair = repair("gap");
     let subject = repair.subject(SWAP).unwrap();
     let failed = repair.verdict(SWAP, &subject, &Answer::Failed("no memory".to_owned()));
-    assert_eq!(failed.report.tone, Tone::Warning);
+    assert_eq!((failed.standing, failed.report.tone), (Standing::Undecided, Tone::Warning));
 }

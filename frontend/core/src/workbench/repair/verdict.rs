@@ -1,8 +1,7 @@
 //! Decides whether a learner's function has won, and says why beside a run.
 
-use lessons::lesson::{Attempts, Lesson};
 use protocol::ids::ObjectKind;
-use protocol::trace::{JobTurn, TraceKind};
+use protocol::trace::TraceKind;
 use script::search::Status;
 use script::{Mistake, parse};
 
@@ -15,9 +14,19 @@ use crate::playback::{Playback, Tone};
 use crate::workbench::findings::{Answer, Subject};
 use crate::workbench::{gutter, printout, verdict};
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// The search has yet to end.
+    Pending,
+    Won,
+    Failed,
+    /// The code has an error, or the search has no result.
+    Undecided,
+}
+
 #[derive(Clone)]
 pub struct Verdict {
-    /// Its tone is [`Tone::Protection`] only for a win, and [`Tone::Harm`] only for a failure.
+    pub standing: Standing,
     pub report: Report,
     /// The run that shows the result, if there is one.
     pub run: Option<Preview>,
@@ -26,26 +35,21 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    pub(super) fn without_run(report: Report) -> Self {
-        Self { report, run: None, script: None }
+    fn without_run(standing: Standing, report: Report) -> Self {
+        Self { standing, report, run: None, script: None }
     }
 
     /// For code that the search has yet to get.
     pub fn pending() -> Self {
-        Self::without_run(Report::new(Tone::Plain, "Searching…", ""))
+        Self::without_run(Standing::Pending, Report::new(Tone::Plain, "Searching…", ""))
     }
 
     pub fn is_won(&self) -> bool {
-        self.report.tone == Tone::Protection
+        self.standing == Standing::Won
     }
 
     pub fn has_failed(&self) -> bool {
-        self.report.tone == Tone::Harm
-    }
-
-    /// Whether the search has yet to end.
-    pub fn is_pending(&self) -> bool {
-        self.report.tone == Tone::Plain
+        self.standing == Standing::Failed
     }
 
     /// The line of the file that sent the request of the run's event at `index`.
@@ -55,35 +59,24 @@ impl Verdict {
         Some(Files::of(text).locate(line).1)
     }
 
-    /// The request that threw in the last attempt that a client has given up. The diagram doesn't show
-    /// that, because to a provider, a second confirmation is a harmless duplicate.
-    fn last_error(&self, log: &Playback) -> Option<String> {
-        let is_retry = |index: &usize| {
-            matches!(log.at(*index).kind, TraceKind::JobMoved { turn: JobTurn::Retries, .. })
+    /// A failing run after each of its clients' steps, for an animation that ends on [`Self::run`].
+    pub fn frames(&self) -> Vec<Preview> {
+        let script = self.script.as_ref().filter(|_| self.has_failed());
+        let (Some(Ok(script)), Some(last)) = (script.map(|it| parse(it)), &self.run) else {
+            return Vec::new();
         };
-        let end = (0..log.len()).rfind(is_retry)?;
-        let client = &log.at(end).node;
-        let own = (0..end).rev().filter(|index| log.at(*index).node == *client);
-        own.take_while(|index| !is_retry(index)).find_map(|index| {
-            let TraceKind::ReplyReceived { outcome, .. } = &log.at(index).kind else { return None };
-            let request = &log.at(index).request;
-            let operation = log.events().find_map(|event| match &event.kind {
-                TraceKind::RequestSent { operation, .. } if event.request == *request => {
-                    Some(operation)
-                }
-                _ => None,
-            })?;
-            let has_thrown = match operation.as_str() {
-                "acquire" | "release" | "lock" | "unlock" => false,
-                "confirm" => !outcome.is_success() || outcome.as_str() == "duplicate",
-                _ => !outcome.is_success(),
-            };
-            let line = self.line_of(index).filter(|_| has_thrown)?;
-            Some(format!(
-                "Line {line} has thrown `{outcome}`, and {} has started over.",
-                client.name()
-            ))
-        })
+        let is_step = |cursor: &usize| {
+            let kind = &last.log.at(cursor - 1).kind;
+            matches!(kind, TraceKind::JobMoved { .. } | TraceKind::ClientPaused)
+        };
+        let frame = |cursor| {
+            let mut snapshot =
+                printout::snapshot_of(&script, script.default_variant(), &last.log, cursor);
+            snapshot.emphasis.names = last.snapshot.emphasis.names.clone();
+            snapshot.emphasis.step_titles = None;
+            Preview { snapshot, ..last.clone() }
+        };
+        (1..last.log.len()).filter(is_step).map(frame).collect()
     }
 }
 
@@ -93,55 +86,63 @@ impl Repair {
         let first = mistakes.first().map(|Mistake { line, message, .. }| {
             format!("Line {}: {}.", line + self.first_line() - 1, message.trim_end_matches('.'))
         });
-        let headline = "This code can't run yet.";
-        Verdict::without_run(Report::new(Tone::Warning, headline, first.unwrap_or_default()))
+        let report =
+            Report::new(Tone::Warning, "This code can't run yet.", first.unwrap_or_default());
+        Verdict::without_run(Standing::Undecided, report)
     }
 
     /// `answer` is the search's latest for `subject`, which has `code`.
     pub fn verdict(&self, code: &str, subject: &Subject, answer: &Answer) -> Verdict {
         let report = verdict::compared_with("the original", subject, answer);
-        let report = match answer.status() {
-            Some(Status::Holds) if let Some(verdict) = self.verdict_alone(subject) => {
+        let (standing, report) = match (answer.status(), self.question.right()) {
+            // A presenter's own starter may be wrong even without faults.
+            (Some(Status::Holds), None) => (Standing::Won, report),
+            (Some(Status::Holds | Status::Inconclusive), Some(_))
+                if let Some(verdict) = self.verdict_alone(subject) =>
+            {
                 return verdict;
             }
-            Some(Status::Holds) => self.win(code, subject, report),
-            Some(Status::Broken | Status::Stuck) => {
+            (Some(Status::Holds), Some(right)) => {
+                (Standing::Won, self.win(right, code, subject, report))
+            }
+            (Some(Status::Broken | Status::Stuck), _) => {
                 let html = self.option_with(code).map(|it| self.explanation(it));
-                Report { tone: Tone::Harm, html: html.unwrap_or_default(), ..report }
+                (
+                    Standing::Failed,
+                    Report { tone: Tone::Harm, html: html.unwrap_or_default(), ..report },
+                )
             }
-            _ => report,
+            (Some(Status::Searching), _) => (Standing::Pending, report),
+            _ => (Standing::Undecided, report),
         };
-        let mut verdict = self.with_run(report, subject, answer.steps());
-        match (answer.status(), &verdict.run) {
-            (Some(Status::Stuck), Some(run)) if let Some(error) = verdict.last_error(&run.log) => {
-                verdict.report.text = format!("{} {error}", verdict.report.text);
-            }
-            (Some(Status::Holds), Some(run)) if run.snapshot.emphasis.has_harm() => {
-                verdict.report.next = "These rules still allow the damage below.".to_owned();
-            }
-            _ => {}
+        let mut verdict = self.with_run(standing, report, subject, answer.steps());
+        if verdict.is_won()
+            && verdict.run.as_ref().is_some_and(|it| it.snapshot.emphasis.has_harm())
+        {
+            verdict.report.next = "These rules still allow the damage below.".to_owned();
         }
         verdict
     }
 
-    /// The scripted run of an option that changes a server. It is always a wrong one.
-    pub fn verdict_on_server(&self, lesson: &Lesson, option: usize) -> Option<Verdict> {
-        let (attempts, id) =
-            (lesson.attempts.as_ref()?, Attempts::variant(&self.question.id, option));
-        let step = attempts.steps.iter().find(|step| step.variant == id)?;
-        let mut simulation = Simulation::of_variant(parse(&attempts.script).ok()?, id, START_MS);
+    /// An option that is no edit of the function, with its scripted run if it has one.
+    pub fn verdict_on_server(&self, option: usize) -> Verdict {
+        let (standing, tone, headline) = match self.question.right() == Some(option) {
+            true => (Standing::Won, Tone::Protection, "✓ This change to the server holds"),
+            false => (Standing::Failed, Tone::Harm, "This change fails."),
+        };
+        let report = Report { html: self.explanation(option), ..Report::new(tone, headline, "") };
+        Verdict { run: self.scripted_run(option), ..Verdict::without_run(standing, report) }
+    }
+
+    fn scripted_run(&self, option: usize) -> Option<Preview> {
+        let step = self.lesson.attempt(&self.question.id, option)?;
+        let script = parse(&self.lesson.attempts.as_ref()?.script).ok()?;
+        let mut simulation = Simulation::of_variant(script, step.variant.clone(), START_MS);
         simulation.run_to_end().ok()?;
         let log = simulation.playback();
         let mut snapshot = log.snapshot_at(log.len());
         log.stage(&mut snapshot, Some(&step.step), std::slice::from_ref(step));
-        Some(Verdict {
-            report: Report {
-                html: self.explanation(option),
-                ..Report::new(Tone::Harm, "This change to the server fails.", "")
-            },
-            run: Some(Preview { log, snapshot, caption: step.caption.clone()? }),
-            script: None,
-        })
+        Some(Preview { log, snapshot, caption: step.caption.clone()? })
     }
 
     fn explanation(&self, option: usize) -> String {
@@ -149,17 +150,17 @@ impl Repair {
         format!("<b>{}</b> {}", option.text_html, option.explanation_html)
     }
 
-    /// The later steps run the course's fix, so every win explains that one.
+    /// The course goes on with its own fix, which is option `right`, so every win explains that one.
     fn win(
         &self,
+        right: usize,
         code: &str,
         subject: &Subject,
         Report { text, details, note, .. }: Report,
     ) -> Report {
-        let right = self.right_option();
         let (headline, lead) = match self.option_with(code) == Some(right) {
             true => ("✓ This fix holds", ""),
-            false => ("✓ Your fix holds", "The next steps run the lesson's fix: "),
+            false => ("✓ Your fix holds", "Compare it with ours: "),
         };
         let opening = match self.editor.opening.as_slice() {
             [] => String::new(),
@@ -173,26 +174,34 @@ impl Repair {
         }
     }
 
-    pub(super) fn with_run(&self, report: Report, subject: &Subject, steps: &str) -> Verdict {
+    pub(super) fn with_run(
+        &self,
+        standing: Standing,
+        report: Report,
+        subject: &Subject,
+        steps: &str,
+    ) -> Verdict {
         let script = (!steps.is_empty()).then(|| subject.with_run(steps));
         let mut run = script.as_ref().and_then(|text| printout::preview(text, ""));
         if let Some(Preview { log, snapshot, caption }) = &mut run {
-            let emphasis = &mut snapshot.emphasis;
-            emphasis.names.set_story(&self.step.names);
-            // A fence on the ledger's card would give away a fix that the code lacks.
-            emphasis.names.hides_tokens = self.step.hides_tokens && !shows_token(log);
+            let (emphasis, has_failed) = (&mut snapshot.emphasis, standing == Standing::Failed);
+            if let Some(step) = self.step() {
+                emphasis.names.set_story(&step.names);
+                // A fence on the ledger's card would give away a fix that the code lacks.
+                emphasis.names.hides_tokens |= step.hides_tokens && !shows_token(log);
+            }
             emphasis.step_titles = None;
             // The usual caption would repeat the headline.
             *caption = match caption::cause_of_run(log, &snapshot.emphasis.names) {
-                Some(cause) if report.tone == Tone::Harm => cause,
+                Some(cause) if has_failed => cause,
                 _ if snapshot.emphasis.has_harm() => std::mem::take(caption),
-                _ if report.tone == Tone::Harm => {
+                _ if has_failed => {
                     "No rule is broken, but the job can't end as it should.".to_owned()
                 }
                 _ => "No rule is broken in this run.".to_owned(),
             };
         }
-        Verdict { report, run, script }
+        Verdict { standing, report, run, script }
     }
 }
 

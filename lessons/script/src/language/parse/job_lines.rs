@@ -85,7 +85,6 @@ pub(super) fn parse_heading(
     } else {
         let number = tokens.number;
         script.jobs.push(Job { number, only, name, clients, gives_up: false, lines: Vec::new() });
-        script.holds_time = true;
         return Ok(());
     };
     Err(tokens.error(problem))

@@ -59,7 +59,6 @@ pub(super) fn add(
         own.push(node);
     }
     script.models.push(ScriptModel { only, code: Arc::new(code) });
-    script.holds_time = true;
     Ok(())
 }
 

@@ -55,6 +55,7 @@ open_enum! {
         Nothing = "nothing",
         Opened = "opened",
         OutOfRange = "out_of_range",
+        Prepared = "prepared",
         Processing = "processing",
         Queued = "queued",
         Recovering = "recovering",
@@ -149,6 +150,7 @@ impl Code {
                 | Modified
                 | Retrieved
                 | Processing
+                | Prepared
         )
     }
 

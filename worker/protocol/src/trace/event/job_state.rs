@@ -24,6 +24,9 @@ pub struct JobState {
     /// What the step has taken in. Absent for a crash, and in logs from earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub input: Option<JobInput>,
+    /// The `code` of the error that the step's request has thrown. Absent in logs from earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub thrown: Option<String>,
     /// Present if the step has begun a loop's next iteration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub iteration: Option<Iteration>,

@@ -17,7 +17,7 @@ pub struct RequestParams {
     /// The key to read or write.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Label>,
-    /// The value to write, or the amount of a provider's effect.
+    /// The value to write, or the amount of a provider's effect or of a PREPARE.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<i64>,
     /// The value that identifies an attempt to lock a server.

@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use crate::fence::Claim;
-use crate::ids::{FencingToken, Name, NodeId};
+use crate::ids::{FencingToken, Name, NodeId, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
-use crate::transaction::message::Message;
+use crate::transaction::message::{Message, NoVoteReason};
 use crate::transaction::{Decision, Reason};
 
 /// Opens an account.
@@ -33,6 +33,26 @@ pub struct ResolveHold {
     pub reason: Reason,
 }
 
+/// Asks the account to promise its part of a transaction that the caller coordinates.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct PrepareHold {
+    /// The transaction.
+    pub transaction: Name,
+    /// The change to the balance.
+    pub delta: Value,
+}
+
+/// Commits or aborts a transaction that the caller coordinates.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct EndHold {
+    /// The transaction.
+    pub transaction: Name,
+}
+
 /// An input to the account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AccountInput {
@@ -42,6 +62,10 @@ pub enum AccountInput {
     Claim(Claim),
     /// Applies an operator's heuristic decision.
     Resolve(ResolveHold),
+    /// A client's PREPARE.
+    Prepare(PrepareHold),
+    /// A client's COMMIT or ABORT.
+    Decide(EndHold, Decision),
     /// A message from the named transaction's coordinator.
     Received(Name, Message),
     /// A termination protocol message from a participant, an acceptor or a recovering coordinator.
@@ -78,6 +102,32 @@ pub enum AccountReply {
         /// The resulting balance.
         balance: i64,
     },
+    /// The account votes yes, and is in doubt until it gets the decision.
+    Prepared {
+        /// The balance that is not reserved.
+        available: i64,
+    },
+    /// The account votes no.
+    No {
+        /// Why.
+        reason: NoVoteReason,
+    },
+    /// The transaction has committed or aborted at this account.
+    Applied {
+        /// The resulting balance.
+        balance: i64,
+    },
+    /// The transaction already had this outcome. Nothing was changed.
+    Duplicate {
+        /// The current balance.
+        balance: i64,
+    },
+    /// The transaction has committed here, so it can't abort.
+    Committed,
+    /// The transaction has aborted here, so it can't commit.
+    Aborted,
+    /// The hold belongs to a coordinator object. Nothing was changed.
+    Stale,
     /// The hold already has the opposite outcome.
     Conflict {
         /// The hold's outcome.

@@ -28,6 +28,9 @@ const CASES: &[Case] = &[
     ]),
     case("phase-one", "tx-1.phase=commit", "alice.available=70 bob.balance=100"),
     case("phase-two", "tx-1.phase=done_commit", "alice.balance=70 bob.balance=130").endless(),
+    case("split-accounts", "alice.balance=70 bob.tx-1=aborted", "log.decision=abort")
+        .harmless(&["alice.balance=70 bob.balance=130"])
+        .gaps(&["try", "alice.prepare", "}", "(decision ===", "alice.commit", "}"]),
     case("freeze-money", "tx-1.phase=commit bob.available=100", "alice.available=70").gaps(&[
         "wait for the votes",
         "ABORT",

@@ -67,6 +67,10 @@ impl System {
             report = Report { remedy: None, link: Some(FENCING_LESSON), ..report }
                 .noting([FENCING_QUESTIONS]);
         }
+        // The tab's fault is one press away, so Show me would only repeat it.
+        if matches!(venue, Venue::Home) && view.prompt_choices.is_some() && !is_result {
+            report.offers.retain(|it| !matches!(it.press, Press::Replay(_)));
+        }
         let tried = suggestion.filter(|_| is_result).cloned().unwrap_or_default();
         let mut own: Vec<_> = view.cards.iter().chain(&view.gaps).cloned().collect();
         if let Some(control) = tried.control {

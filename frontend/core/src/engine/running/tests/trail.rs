@@ -79,13 +79,13 @@ fn the_sandbox_leads_through_every_fault_and_every_outcome() {
 }
 
 #[test]
-fn each_tab_opens_without_tools_and_shows_its_result_in_one_press() {
+fn each_tab_opens_with_one_offer_and_the_sandbox_shows_its_result_in_one_press() {
     for (topic, result) in Topic::iter().zip(["is lost", "stale write", "stuck in doubt"]) {
         let mut page = Page::open(topic.start().design);
         let controls = page.staged(Venue::Home);
         let offers =
             controls.iter().filter(|it| it.act.is_none()).map(|it| (&*it.label, &it.place));
-        assert!(offers.eq([(topic.fault(), &Place::Text), ("Show me", &Place::Text)]));
+        assert!(offers.eq([(topic.fault(), &Place::Text)]));
         assert!(controls.iter().all(|it| it.act != Some(Act::Step)));
         assert!(page.click("Show me").says(result).run.system().record.moves.len() <= 13);
     }

@@ -142,7 +142,7 @@ fn a_link_to_a_skipped_or_removed_step_opens_the_closest_one() {
         ("the-paused-holder", "strict", "wakes", "strict wakes"),
         ("lost-replies", "repaired", "pay-once", "published repair"),
         ("lost-replies", "repaired", "unkeyed", "repaired keyed"),
-        ("two-accounts-one-decision", "repaired", "dropped", "repaired no"),
+        ("two-accounts-one-decision", "repaired", "dropped", "repaired phase-two"),
         ("the-coordinator-dies", "decided", "alone", "decided guess"),
         ("the-coordinator-dies", "vote", "alone", "vote alone"),
     ] {

@@ -1,34 +1,29 @@
 //! A repair's question, its suggested edits and its editor.
 
-use std::sync::Arc;
-
 use frontend_core::stage::{Line, Listing};
-use frontend_core::workbench::repair::Repair;
+use frontend_core::workbench::repair::{Repair, Standing};
 use leptos::prelude::*;
-use lessons::lesson::{Attempts, Lesson};
 use wasm_bindgen_futures::spawn_local;
 
-use super::Judged;
 use super::attempt::Attempt;
+use super::{Host, Judged};
 use crate::browser::screen::narrow_screen;
-use crate::browser::scroll;
 use crate::components::code_mirror::{Marks, Widget};
 use crate::components::inline_code::with_code;
 use crate::components::stage::code;
-use crate::session::Session;
+use crate::components::stage::view::{Subject, show};
 use crate::sharing::link;
 
 const TITLE: &str = "Your function";
 
-pub(super) fn view(session: Session, question: &str) -> Option<AnyView> {
-    let (lesson, judged) = (use_context::<Arc<Lesson>>()?, use_context::<Judged>()?);
-    let repair = Repair::new(&lesson, question)?;
+pub(crate) fn card(repair: Repair, host: Host) -> Option<AnyView> {
+    let judged = use_context::<Judged>()?;
     let (prompt, task) = (repair.question.question_html.clone(), repair.task());
-    let attempt = Attempt::start(session, lesson, repair, judged);
+    let attempt = Attempt::start(repair, host, judged);
     let view = view! {
         <section class="repair" aria-label="Your fix" data-testid="repair">
-            <h2 inner_html=prompt></h2>
-            {suggestions(attempt)}
+            {(!prompt.is_empty()).then(|| view! { <h2 inner_html=prompt></h2> })}
+            {suggestions(attempt, judged)}
             {move || attempt.server_fix.get().map(|option| server_code(attempt, option))}
             {editor(attempt, judged)}
             <p class="repair-task">{task}</p>
@@ -41,24 +36,29 @@ pub(super) fn view(session: Session, question: &str) -> Option<AnyView> {
     Some(view.into_any())
 }
 
-fn suggestions(attempt: Attempt) -> AnyView {
-    let (repair, root) = (attempt.repair.get_value(), NodeRef::<leptos::html::Div>::new());
-    let is_narrow = narrow_screen();
+fn suggestions(attempt: Attempt, judged: Judged) -> AnyView {
+    let (repair, is_narrow) = (attempt.repair.get_value(), narrow_screen());
+    // On a phone, the verdict is below the code. The page must not move while the learner types.
+    let is_awaited = StoredValue::new(false);
+    Effect::new(move |_| {
+        let standing = judged.verdict.read().as_ref().map(|it| it.standing);
+        if standing.is_some() && is_awaited.get_value() {
+            is_awaited.set_value(standing == Some(Standing::Pending));
+            show(Subject::Verdict);
+        }
+    });
     let button = move |option: usize| {
         let label = repair.editor.suggestions[option].label.clone();
         let press = move |_| {
+            is_awaited.set_value(is_narrow.get_untracked());
             attempt.suggest(option);
-            // On a phone, the verdict is below the code.
-            if let Some(root) = root.get_untracked().filter(|_| is_narrow.get_untracked()) {
-                scroll::after_paint(move || scroll::align_top(&root));
-            }
         };
         let is_shown = move || (attempt.option() == Some(option)).to_string();
         view! { <button class="control" type="button" aria-pressed=is_shown on:click=press>{label}</button> }
     };
     let order = attempt.repair.read_value().question.shown_order();
     view! {
-        <div class="choices" role="group" aria-label="Suggested edits" node_ref=root>
+        <div class="choices" role="group" aria-label="Suggested edits">
             {order.into_iter().map(button).collect_view()}
         </div>
     }
@@ -67,12 +67,9 @@ fn suggestions(attempt: Attempt) -> AnyView {
 
 /// What an option changes in a server, in place of the editor.
 fn server_code(attempt: Attempt, option: usize) -> AnyView {
-    let lesson = attempt.lesson.read_value();
-    let id = Attempts::variant(&attempt.repair.read_value().question.id, option);
-    let steps = lesson.attempts.iter().flat_map(|it| &it.steps).filter(|it| it.variant == id);
-    let listings = steps.flat_map(|step| lesson.listings_of(step)).map(Listing::from);
+    let listings = attempt.repair.read_value().server_code(option);
     view! {
-        {code::all(listings.filter(Listing::has_changes).map(|it| it.failed_if(true)))}
+        {code::all(listings)}
         <button class="link-button" type="button" on:click=move |_| attempt.server_fix.set(None)>"Back to your function"</button>
     }
     .into_any()
@@ -127,19 +124,21 @@ fn help(attempt: Attempt) -> AnyView {
     let calls = editor.calls.iter().map(|call| view! { <li>{with_code(call)}</li> });
     let url = RwSignal::new(None);
     Effect::new(move |_| {
-        let code = attempt.code.get();
+        let code = attempt.settled.get();
         let file = attempt.repair.read_value().file(&code);
         spawn_local(async move {
             let fragment = link::fragment(&file, "", 0).await.filter(|it| it.excess.is_none());
-            if attempt.code.try_get_untracked() == Some(code) {
+            if attempt.settled.try_get_untracked() == Some(code) {
                 url.set(fragment.map(|it| format!("/lab#{}", it.text)));
             }
         });
     });
     view! {
         <div class="repair-help">
-            <details><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
-            <details><summary>"Hint"</summary><p>{with_code(&editor.hint)}</p></details>
+            {(!editor.hint.is_empty()).then(|| view! {
+                <details><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
+                <details><summary>"Hint"</summary><p>{with_code(&editor.hint)}</p></details>
+            })}
             <details><summary>"Objects and rules"</summary>{code::still(listing)}</details>
             <a href=url target="_blank" hidden=move || url.read().is_none()>"Open in the sandbox"</a>
         </div>

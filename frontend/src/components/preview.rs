@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::components::diagram::Diagram;
 
-pub(super) fn diagram(preview: Signal<Preview>) -> AnyView {
+pub(crate) fn diagram(preview: Signal<Preview>) -> AnyView {
     let preview = Memo::new_with_compare(move |_| preview.get(), |_, _| true);
     let playback = Memo::new_with_compare(move |_| preview.read().log.clone(), |_, _| true);
     let snapshot = Memo::new(move |_| preview.read().snapshot.clone());

@@ -2,22 +2,17 @@
 //!
 //! Invariant: the question is answered by a verdict, and never by a press. Only Show me skips it.
 
-use std::sync::Arc;
-
 use frontend_core::documents::Drafts;
 use frontend_core::workbench::findings::{Answer, Failure, Findings, Subject};
 use frontend_core::workbench::repair::{Repair, Verdict};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use lessons::catalog::short::full_slug;
-use lessons::lesson::Lesson;
 use script::Mistake;
 
-use super::Judged;
+use super::{Host, Judged};
 use crate::browser::storage;
 use crate::client::search;
 use crate::components::code_mirror::Listener;
-use crate::session::Session;
 
 /// Long enough that a half-typed word gets no error.
 const REST_MS: u32 = 400;
@@ -26,10 +21,10 @@ const REST_MS: u32 = 400;
 #[derive(Clone, Copy)]
 pub(super) struct Attempt {
     pub(super) repair: StoredValue<Repair>,
-    pub(super) lesson: StoredValue<Arc<Lesson>>,
+    host: StoredValue<Host>,
     pub(super) code: RwSignal<String>,
     /// The code as of the last rest in the typing.
-    settled: RwSignal<String>,
+    pub(super) settled: RwSignal<String>,
     /// Counts the times that the page has replaced the code.
     pub(super) n_replaced: RwSignal<usize>,
     /// The option that is on screen in place of the code, because it changes a server.
@@ -59,15 +54,9 @@ impl Listener for Attempt {
 
 impl Attempt {
     /// Keeps `judged` up to date until the page turns.
-    pub(super) fn start(
-        session: Session,
-        lesson: Arc<Lesson>,
-        repair: Repair,
-        judged: Judged,
-    ) -> Self {
-        let stored = storage::drafts(full_slug(&lesson.entry.slug)).remove(&repair.question.id);
-        let drafts = stored.unwrap_or_default();
-        let code = first_code(&repair, &drafts, untrack(|| session.working_repair()).is_some());
+    pub(super) fn start(repair: Repair, host: Host, judged: Judged) -> Self {
+        let drafts = storage::drafts(&host.slug).remove(&repair.question.id).unwrap_or_default();
+        let code = first_code(&repair, &drafts, host.is_finished.get_untracked());
         let (code, settled) = (RwSignal::new(code.clone()), RwSignal::new(code));
         let repair = StoredValue::new(repair);
         let checked = Memo::new(move |_| {
@@ -76,7 +65,7 @@ impl Attempt {
         });
         let attempt = Self {
             repair,
-            lesson: StoredValue::new(lesson),
+            host: StoredValue::new(host),
             code,
             settled,
             n_replaced: RwSignal::new(0),
@@ -88,7 +77,7 @@ impl Attempt {
             rest_timer: StoredValue::new_local(None),
         };
         attempt.keep_searching(judged);
-        attempt.keep_judging(session, judged);
+        attempt.keep_judging(judged);
         on_cleanup(move || _ = (judged.verdict.try_set(None), judged.run.try_set(None)));
         attempt
     }
@@ -119,20 +108,21 @@ impl Attempt {
         search::follow(next, request, receive);
     }
 
-    fn keep_judging(self, session: Session, Judged { verdict: shown, run, .. }: Judged) {
+    fn keep_judging(self, Judged { verdict: shown, run, .. }: Judged) {
+        let Host { is_finished, on_answer, .. } = self.host.get_value();
         Effect::new(move |_| {
             let verdict = self.verdict();
             let answer = verdict.as_ref().and_then(|it| untrack(|| self.answer(it)));
             verdict.iter().flat_map(|it| it.run.clone()).for_each(|it| run.set(Some(it)));
             shown.set(verdict);
-            answer.into_iter().for_each(|option| untrack(|| session.answer(option)));
+            answer.into_iter().for_each(|option| untrack(|| on_answer.run(option)));
         });
         // Show me, a clicker or another tab has finished the question.
-        let is_finished = Memo::new(move |_| session.working_repair().is_some());
         let show_fix = move |is_finished: &bool, was: Option<&bool>, _| {
             let is_won = shown.read_untracked().as_ref().is_some_and(Verdict::is_won);
-            if *is_finished && was == Some(&false) && !is_won {
-                self.suggest(self.repair.with_value(Repair::right_option));
+            let right = self.repair.read_value().question.right();
+            if let Some(right) = right.filter(|_| *is_finished && was == Some(&false) && !is_won) {
+                self.suggest(right);
             }
         };
         Effect::watch(move || is_finished.get(), show_fix, false);
@@ -141,7 +131,7 @@ impl Attempt {
     fn verdict(self) -> Option<Verdict> {
         let repair = self.repair.read_value();
         if let Some(option) = self.server_fix.get() {
-            return repair.verdict_on_server(&self.lesson.read_value(), option);
+            return Some(repair.verdict_on_server(option));
         }
         Some(match &*self.checked.read() {
             None if *self.code.read() == repair.editor.starter => return None,
@@ -156,10 +146,9 @@ impl Attempt {
 
     /// The option that a verdict counts as. The learner's own failures don't count against them.
     fn answer(self, verdict: &Verdict) -> Option<usize> {
-        let repair = self.repair.read_value();
-        let failed =
-            self.option().filter(|it| verdict.has_failed() && *it != repair.right_option());
-        failed.or(verdict.is_won().then(|| repair.right_option()))
+        let right = self.repair.read_value().question.right()?;
+        let failed = self.option().filter(|it| verdict.has_failed() && *it != right);
+        failed.or(verdict.is_won().then_some(right))
     }
 
     /// The option that is on screen.
@@ -184,9 +173,11 @@ impl Attempt {
     }
 
     pub(super) fn suggest(self, option: usize) {
-        match self.repair.with_value(|it| it.suggested(option).map(str::to_owned)) {
-            Some(code) => self.replace(code),
-            None => self.server_fix.set(Some(option)),
+        let code = self.repair.with_value(|it| it.suggested(option).map(str::to_owned));
+        match (code, self.host.with_value(|it| it.on_server_fix)) {
+            (Some(code), _) => self.replace(code),
+            (None, Some(show)) => show.run(option),
+            (None, None) => self.server_fix.set(Some(option)),
         }
     }
 
@@ -202,8 +193,8 @@ impl Attempt {
 
     /// Starts from the stored drafts, which have those of other tabs.
     fn save(self, change: impl FnOnce(&mut Drafts)) {
-        let (lesson, repair) = (self.lesson.read_value(), self.repair.read_value());
-        let slug = full_slug(&lesson.entry.slug);
+        let (host, repair) = (self.host.read_value(), self.repair.read_value());
+        let slug = &host.slug;
         let mut all = storage::drafts(slug);
         let drafts = all.entry(repair.question.id.clone()).or_default();
         if !self.is_saved.get_untracked() {
@@ -218,7 +209,7 @@ impl Attempt {
 /// An open question never starts with a suggestion, whose verdict would answer it.
 fn first_code(repair: &Repair, drafts: &Drafts, is_finished: bool) -> String {
     let code = match drafts.shown.as_deref() {
-        None if is_finished => repair.suggested(repair.right_option()),
+        None if is_finished => repair.right_code(),
         shown => shown.filter(|code| is_finished || repair.is_own(code)),
     };
     code.unwrap_or(&repair.editor.starter).to_owned()
