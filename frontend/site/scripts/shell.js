@@ -7,12 +7,15 @@ const shell = document.getElementById("shell");
 const app = document.getElementById("app");
 const { page } = shell?.dataset ?? {};
 
+/** These are busy while they play or search, and have something to show meanwhile. */
+const RUNS = ".attempt, .repair-verdict, .repair-run";
+
 /** Whether the program has drawn everything that it has to load first. */
 function isDrawn() {
   // A long simulation shows its progress, and can be canceled.
   if (document.querySelector("#shell ~ * [data-long-run]")) return true;
   const busy = document.querySelectorAll("#shell ~ [aria-busy=true], #shell ~ * [aria-busy=true]");
-  return [...busy].every((one) => one.closest("[hidden]"));
+  return [...busy].every((one) => one.matches(RUNS) || one.closest("[hidden]"));
 }
 
 /** Whether the program has less to read than the text: the file that it is drawn from did not come. */
@@ -87,7 +90,7 @@ const change = () =>
       observer.disconnect();
       resolve();
     });
-    observer.observe(document.body, { subtree: true, childList: true });
+    observer.observe(document.body, { subtree: true, childList: true, attributeFilter: ["aria-busy", "hidden"] });
   });
 
 /**
