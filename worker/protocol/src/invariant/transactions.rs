@@ -259,8 +259,12 @@ impl Transaction {
                 || self.aborted.contains(account)
                 || self.forgetful.contains(account)
         };
-        let have_ended = self.legs.iter().all(|(account, _)| has_ended(account));
-        let is_over = self.done || !self.legs.is_empty() && have_ended;
+        let have_ended = match self.legs.is_empty() {
+            // A client may still prepare another leg, unless it has aborted one.
+            true => self.in_doubt.is_empty() && !self.aborted.is_empty(),
+            false => self.legs.iter().all(|(account, _)| has_ended(account)),
+        };
+        let is_over = self.done || have_ended;
         let sum: i64 = self.committed.values().sum();
         if !is_over || sum == 0 || self.has_lost_money {
             return None;

@@ -47,6 +47,7 @@ pub(super) fn problems(caption: &str, world: &World, books: &Books, start: usize
     check_votes(&mut claims, &logs);
     check_decisions(&mut claims, &logs);
     check_heuristic_decisions(&mut claims, &logs);
+    check_client_coordinator(&mut claims, &logs);
     claims.problems()
 }
 
@@ -224,6 +225,9 @@ fn check_decisions(claims: &mut Claims, Logs { all, before, own }: &Logs) {
         let last = pattern.matches('_').count() - 1;
         claims.check(pattern, |it| own.with("decision", it.name(last)).has(tag));
     }
+    claims.check("_ timed out and chose _", |it| {
+        all.with("at", it.name(0)).with("decision", it.name(1)).has("decided_alone")
+    });
     let coordinator = own.first("restarted")["at"].clone();
     claims.check("had logged no decision", |_| {
         !before.with("at", coordinator.clone()).has("decision_recorded")
@@ -266,4 +270,20 @@ fn check_heuristic_decisions(claims: &mut Claims, Logs { all, .. }: &Logs) {
         sent.kind("message_sent")
             .any(|message| all.with("request", message["request"].clone()).has("message_failed"))
     });
+}
+
+fn check_client_coordinator(claims: &mut Claims, Logs { all, .. }: &Logs) {
+    claims.check("prepared $ at _", |it| {
+        all.with("delta", it.number(0)).with("at", it.name(1)).has("prepared")
+    });
+    for (pattern, tags) in [
+        ("committed at _", "hold_committed"),
+        ("aborted at _", "hold_aborted|tombstone_left"),
+        ("_ voted no", "prepare_refused"),
+    ] {
+        claims.check(pattern, |it| all.with("at", it.name(0)).has(tags));
+    }
+    for (pattern, account) in [("alice.balance is $", "alice"), ("bob.balance is $", "bob")] {
+        claims.check(pattern, |it| all.balance(account) == it.number(0));
+    }
 }

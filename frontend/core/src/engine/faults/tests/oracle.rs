@@ -160,9 +160,11 @@ impl Turn<'_> {
         let red = snapshot.emphasis.consequences.iter().filter(|shown| {
             shown.tone == Tone::Harm && shown.node.object_kind() == Some(ObjectKind::Account)
         });
+        // A script's own rule takes the place of the amount.
+        let has_rule = red.clone().any(|shown| shown.label.starts_with("rule broken"));
         let claims: Vec<_> = red.filter_map(|shown| claimed_surplus(&shown.label)).collect();
         let is_true = |claim: &i64| unbalanced.values().any(|sum| sum == claim);
-        let are_true = claims.iter().all(is_true) && claims.is_empty() != is_new;
+        let are_true = claims.iter().all(is_true) && (claims.is_empty() != is_new || has_rule);
         self.require(are_true, "an account's label misstates the damage");
     }
 
