@@ -18,7 +18,7 @@ declare module "fencepost" {
   }
 
   export interface Fence {
-    /** Throws, and changes nothing, unless this fencing token has the latest claim. */
+    /** Throws, and changes nothing, if the store has seen a higher fencing token. A row also needs a claim. */
     token?: number;
     /** The lease that granted the token, if the model has several. */
     lease?: Lease;
@@ -65,6 +65,17 @@ declare module "fencepost" {
     readonly charges: number;
     /** Their sum, in dollars. */
     readonly charged: number;
+  }
+
+  /** What a rule can read of an account. */
+  export interface Funds {
+    readonly balance: number;
+    /** The sum of the debits that it has promised. */
+    readonly reserved: number;
+    /** The rest of the balance. */
+    readonly available: number;
+    /** In how many transactions it has voted yes, and awaits the decision. */
+    readonly inDoubt: number;
   }
 
   export interface RuleOptions {
@@ -158,6 +169,18 @@ declare module "fencepost" {
 
   /** A third party's API, which takes no fencing tokens. */
   export function provider(): Provider & Totals;
+
+  export interface Account {
+    /** Promises to add the amount. A no vote throws its reason, such as `insufficient_funds`. */
+    prepare(id: string, amount: number): Promise<void>;
+    /** Keeps the promise, once. Returns false if there is none. */
+    commit(id: string): Promise<boolean>;
+    /** Cancels the promise for good. Returns false after a commit. */
+    abort(id: string): Promise<boolean>;
+  }
+
+  /** A participant in a two-phase commit that your function coordinates. */
+  export function account(balance: number): Account & Funds;
 
   /** Declares clients. After an uncaught error or a crash, each runs again, unless `retry` is false. */
   export function clients(functions: Record<string, () => unknown>, options?: { retry?: boolean }): void;
