@@ -18,13 +18,13 @@ pub(crate) fn listings(
     let is_scenario = lesson.steps.is_empty();
     let of_model = Memo::new(move |_| {
         session.track_script();
-        is_scenario.then(|| job::listings(&session.script(), &session.variant.read()))
+        is_scenario.then(|| job::listing(&session.script(), &session.variant.read())).flatten()
     });
     Memo::new(move |_| {
         let (variant, step, of_model) =
             (session.variant.get(), session.step.get(), of_model.read());
         let mut code = lesson.listings_at(&variant, step);
-        code.extend(of_model.iter().flatten());
+        code.extend(of_model.iter());
         // The setup and earlier scenarios ran other code.
         let is_start = |step: &usize| {
             lesson.focus_at(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide())

@@ -85,8 +85,8 @@ pub(crate) fn places<'a>(
 }
 
 /// The functions and the rules of the model of `variant`, for a page that has no lesson to list them.
-pub fn listings(script: &Script, variant: &str) -> Vec<Listing> {
-    let Some(code) = script.code(variant) else { return Vec::new() };
+pub fn listing(script: &Script, variant: &str) -> Option<Listing> {
+    let code = script.code(variant)?;
     let gaps = Vec::from_iter(script.interpreters(variant).into_iter().flat_map(Interpreter::gaps));
     let line = |html, step_line| ListingLine { html, step_line, ..ListingLine::default() };
     let functions = code.listing().into_iter().map(|(index, text)| {
@@ -96,12 +96,11 @@ pub fn listings(script: &Script, variant: &str) -> Vec<Listing> {
     let rules = script.stated_rules(variant).flat_map(|rule| {
         let end = if rule.is_at_end { ", at the end" } else { "" };
         let expression = rule.code.as_ref().and_then(|code| code.expression.clone());
-        let lines = [format!("// {}{end}", rule.title)].into_iter().chain(expression);
-        lines.map(|text| line(line_html(&text, JAVASCRIPT), None))
+        let lines = [String::new(), format!("// Rule: {}{end}", rule.title)].into_iter();
+        lines.chain(expression).map(|text| line(line_html(&text, JAVASCRIPT), None))
     });
-    let listing = |title: &str, lines| Listing { id: title.into(), title: title.into(), lines };
-    let all = [listing("The code", functions.collect()), listing("The rules", rules.collect())];
-    all.into_iter().filter(|it| !it.lines.is_empty()).collect()
+    let lines = functions.chain(rules).collect();
+    Some(Listing { id: "model".into(), title: "The code".into(), lines })
 }
 
 /// Whether a lesson's listing shows the functions of the model of `variant`.

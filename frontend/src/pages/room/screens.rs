@@ -100,7 +100,7 @@ pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
         ..Screen::new(variant, number, Page::Step, &step.title, "")
     });
     let introduction = Screen {
-        listings: frontend_core::job::listings(script, variant),
+        listings: Vec::from_iter(frontend_core::job::listing(script, variant)),
         ..Screen::new(variant, 0, Page::Introduction, "Introduction", "")
     };
     with_key_diagrams([introduction].into_iter().chain(steps).collect())
