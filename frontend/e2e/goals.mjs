@@ -23,6 +23,10 @@ export const GOALS = {
     miss: [APP, "Drop: .*to Bob", ALL, "Wait"],
     win: [APP, ...["to Bob", "from Bob", "to Alice", "from Alice"].map(deliver)],
   },
+  "split-accounts": {
+    miss: ["Crash the coordinator before it asks Bob", "Restart Coordinator"],
+    win: ["Crash the coordinator before it tells Bob", "Restart Coordinator"],
+  },
   "phase-two": { win: ["Crash Bob", ALL, "Restart Bob", "Wait", ALL] },
   "freeze-money": { miss: ["Crash.*after voting"], win: ["Crash.*after logging"] },
   "cut-cycle": { miss: ["Cut the tool"], win: ["Cut the lock"] },

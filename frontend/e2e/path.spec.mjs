@@ -122,8 +122,6 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await lesson.answer(/commit together/);
     await assertMarkedCodeInView();
     await page.setViewportSize({ width: 1366, height: 680 });
-    await lesson.ask();
-    await page.getByRole("button", { name: "Skip and show me" }).click();
     await lesson.goOn();
     for (const name of ["adjust.mjs", "adjust.test.mjs"]) {
       const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name }).click()]);
@@ -134,7 +132,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
 
     const results = page.getByRole("region", { name: "Results" });
     await results.getByRole("heading", { name: "You finished the one-hour path" }).waitFor();
-    await results.getByText("Code reviews: 4 of 6 correct").waitFor();
+    await results.getByText("Code reviews: 4 of 5 correct").waitFor();
     await results.getByText(textOf(HOLDER.step("repair").question.html).trim()).waitFor();
     assert.equal(await results.getByRole("link", { name: STALE_WRITE.title }).count(), 0, "a goal replaced it");
     await inView(results.getByRole("group", { name: "After your fixes" }).getByText("ledger.claim"));
@@ -149,7 +147,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await lesson.ready();
     await lesson.answer(/can still write its old sum/);
     await page.goBack();
-    await results.getByText("Code reviews: 5 of 6 correct").waitFor();
+    await results.getByText("Code reviews: 5 of 5 correct").waitFor();
     await page.getByRole("banner").getByRole("link", { name: "Your results" }).waitFor();
 
     const download = page.waitForEvent("download");
@@ -158,7 +156,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await page.evaluate(() => localStorage.clear());
     await page.reload();
     await page.getByLabel("Import progress").setInputFiles(file);
-    await results.getByText("Code reviews: 5 of 6 correct").waitFor();
+    await results.getByText("Code reviews: 5 of 5 correct").waitFor();
   }),
 );
 

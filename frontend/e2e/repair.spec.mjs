@@ -110,17 +110,18 @@ test("a search that fails to load gives no verdict, and can be started again", (
     await lesson.repairHolds.waitFor();
   }));
 
-test("a lesson that ends with a repair shows the run that works below its takeaways", () =>
+test("a lesson that ends with a repair shows the run that works below its takeaways, also after a reload", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("charge-a-card-once")).step("outlast", "keyed"));
     await lesson.showMe();
     await lesson.goOn();
-    await lesson.debrief.waitFor();
-    await page
-      .getByRole("region", { name: "Simulated run of the fix" })
-      .getByLabel(/^Stripe: .*\$49/)
-      .waitFor();
+    const run = page.getByRole("region", { name: "Simulated run of the fix" });
+    for (const open of [() => {}, () => page.reload()]) {
+      await open();
+      await lesson.debrief.waitFor();
+      await run.getByLabel(/^Stripe: .*\$49/).waitFor();
+    }
   }));
 
 const ON_THE_PATH = [
@@ -129,6 +130,7 @@ const ON_THE_PATH = [
   ["before-the-first-write", "repair", "strict", "Send the token first"],
   ["lost-replies", "repair", "published", "The refund's ID"],
   ["charge-a-card-once", "repair", "locked", "An idempotency key"],
+  ["two-accounts-one-decision", "rewrite", "written", "Decide only once"],
 ];
 for (const [slug, step, variant, fix] of sweep(ON_THE_PATH)) {
   test(`on a phone, one tap shows the code and the verdict of “${fix}”`, () =>

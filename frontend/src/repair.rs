@@ -19,6 +19,8 @@ pub(crate) use figure::figure;
 pub(crate) struct Judged {
     /// `None` until the learner has changed the function, so the page's own diagram stays until then.
     pub(crate) verdict: RwSignal<Option<Verdict>>,
+    /// What the search has found for the unchanged function.
+    starter: RwSignal<Option<Verdict>>,
     /// The latest run, which stays on the stage, dimmed, while the code has none.
     run: RwSignal<Option<Preview>>,
     /// The line of the file that sent the request which is selected in the diagram.
@@ -29,6 +31,7 @@ impl Judged {
     pub(crate) fn provide() -> Self {
         let judged = Self {
             verdict: RwSignal::new(None),
+            starter: RwSignal::new(None),
             run: RwSignal::new(None),
             selected_line: RwSignal::new(None),
         };

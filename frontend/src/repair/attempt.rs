@@ -78,7 +78,10 @@ impl Attempt {
         };
         attempt.keep_searching(judged);
         attempt.keep_judging(judged);
-        on_cleanup(move || _ = (judged.verdict.try_set(None), judged.run.try_set(None)));
+        on_cleanup(move || {
+            _ = (judged.verdict.try_set(None), judged.starter.try_set(None));
+            _ = judged.run.try_set(None);
+        });
         attempt
     }
 
@@ -100,7 +103,9 @@ impl Attempt {
                 return;
             }
             let repair = self.repair.read_value();
-            judged.run.set(repair.verdict(&repair.editor.starter, &subject, &answer).run);
+            let verdict = repair.verdict(&repair.editor.starter, &subject, &answer);
+            judged.run.set(verdict.run.clone());
+            judged.starter.set(Some(verdict));
             failure
                 .set_value(answer.progress().map(|it| Failure { subject, progress: it.clone() }));
             starter.set(None);
@@ -108,12 +113,13 @@ impl Attempt {
         search::follow(next, request, receive);
     }
 
-    fn keep_judging(self, Judged { verdict: shown, run, .. }: Judged) {
+    fn keep_judging(self, Judged { verdict: shown, starter, run, .. }: Judged) {
         let Host { is_finished, on_answer, .. } = self.host.get_value();
         Effect::new(move |_| {
             let verdict = self.verdict();
             let answer = verdict.as_ref().and_then(|it| untrack(|| self.answer(it)));
-            verdict.iter().flat_map(|it| it.run.clone()).for_each(|it| run.set(Some(it)));
+            let latest = verdict.clone().or_else(|| starter.get_untracked());
+            latest.into_iter().flat_map(|it| it.run).for_each(|it| run.set(Some(it)));
             shown.set(verdict);
             answer.into_iter().for_each(|option| untrack(|| on_answer.run(option)));
         });

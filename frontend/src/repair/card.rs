@@ -105,6 +105,7 @@ fn editor(attempt: Attempt, judged: Judged) -> AnyView {
         <div class="code-card" role="region" aria-label="Code" hidden=move || attempt.server_fix.read().is_some()>
             <div class="code-card-head">
                 <b>{TITLE}</b>
+                {move || starter.read().is_none().then(|| view! { <span class="soft">"Type your fix here"</span> })}
                 {move || attempt.has_search_failed().then(|| action("Search again", search_again))}
                 {move || own.get().map(|code| offer("Restore my code", code))}
                 {move || starter.get().map(|code| offer("Reset", code))}
@@ -136,7 +137,7 @@ fn help(attempt: Attempt) -> AnyView {
     view! {
         <div class="repair-help">
             {(!editor.hint.is_empty()).then(|| view! {
-                <details><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
+                <details open=!narrow_screen().get_untracked()><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
                 <details><summary>"Hint"</summary><p>{with_code(&editor.hint)}</p></details>
             })}
             <details><summary>"Objects and rules"</summary>{code::still(listing)}</details>

@@ -18,28 +18,27 @@ const STEP_MS: usize = 250;
 const RUN_MS_MAX: usize = 2_500;
 
 pub(crate) fn figure() -> Option<AnyView> {
-    let Judged { verdict, run, selected_line } = use_context()?;
-    let scene = move || Scene::<()> {
-        report: verdict.read().as_ref().map(|it| it.report.clone()).unwrap_or_default(),
-        ..Scene::of_controls(Vec::new())
-    };
+    let Judged { verdict: own, starter, run, selected_line } = use_context()?;
+    let verdict = Signal::derive(move || {
+        own.get().or_else(|| starter.get()).unwrap_or_else(Verdict::pending)
+    });
+    let scene =
+        move || Scene::<()> { report: verdict.get().report, ..Scene::of_controls(Vec::new()) };
     let has_run = Memo::new(move |_| run.read().is_some());
-    let is_stale = move || verdict.read().as_ref().is_none_or(|it| it.run.is_none());
+    let is_stale = move || verdict.read().run.is_none();
     let selected = RwSignal::new(None);
     provide_context(SelectedEvent(selected));
     Effect::new(move |_| {
-        selected_line.set(selected.get().and_then(|index| verdict.read().as_ref()?.line_of(index)));
+        selected_line.set(selected.get().and_then(|index| verdict.read().line_of(index)));
     });
     on_cleanup(move || _ = selected_line.try_set(None));
-    let frame = animation(verdict);
+    let frame = animation(own);
     let diagram = move || {
         let first = has_run.get().then(|| run.get_untracked())??;
         let shown = move || frame.get().or_else(|| run.get()).unwrap_or_else(|| first.clone());
         Some(untrack(|| preview::diagram(Signal::derive(shown))))
     };
-    let is_pending = move || {
-        verdict.read().as_ref().is_some_and(|it| it.standing == Standing::Pending).to_string()
-    };
+    let is_pending = move || (verdict.read().standing == Standing::Pending).to_string();
     let is_playing = move || frame.read().is_some().to_string();
     let view = view! {
         <div class="repair-verdict" data-testid="repair-verdict" aria-busy=is_pending>

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use frontend_core::workbench::repair::Repair;
 use leptos::prelude::*;
+use leptos::tachys::reactive_graph::OwnedView;
 use lessons::catalog::short::full_slug;
 use lessons::lesson::Lesson;
 use protocol::hash::fnv1a_64;
@@ -59,5 +60,5 @@ fn workbench(source: Source) -> Option<AnyView> {
         let card = card(repair, Host { slug, is_finished, on_answer, on_server_fix: None });
         view! { <div class="live-fix">{card} <section class="figure judged" aria-label="Simulated run of the fix">{figure()}</section></div> }
     });
-    Some(leptos::tachys::reactive_graph::OwnedView::new_with_owner(view, owner).into_any())
+    Some(OwnedView::new_with_owner(view, owner).into_any())
 }

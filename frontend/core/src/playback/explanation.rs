@@ -57,6 +57,11 @@ impl<'a> Explanation<'a> {
         self.cause.text(self.length(), self.log, names)
     }
 
+    /// The main mistake in the clients' code, in one sentence.
+    pub(crate) fn mistake(&self, names: &Names) -> Option<String> {
+        self.cause.diagnoses(self.log, names).into_iter().next()
+    }
+
     /// The part of the caption that says what the damage is.
     pub(crate) fn result(&self, names: &Names) -> String {
         match &self.finding.damage {

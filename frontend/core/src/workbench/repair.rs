@@ -174,16 +174,19 @@ impl Repair {
 
     /// What the search does, and what a function must achieve.
     pub fn task(&self) -> String {
-        let (script, quoted) = (&self.original, |title: &str| format!("“{}”", plain(title)));
-        let rules = Vec::from_iter(script.stated_rules("").map(|rule| quoted(&rule.title)));
         // The fix can make a call that other faults strike.
         let fix = self.right_code().and_then(|code| parse(&self.file(code)).ok());
-        let heading = if rules.len() == 1 { "The rule" } else { "The rules" };
         format!(
-            "As you type, a search attacks your function with {}. {heading}: {}.",
-            faults(fix.as_ref().unwrap_or(script)),
-            list(&rules)
+            "As you type, a search attacks your function with {}, and checks {}.",
+            faults(fix.as_ref().unwrap_or(&self.original)),
+            self.rules()
         )
+    }
+
+    /// The titles of the file's rules, as a list.
+    fn rules(&self) -> String {
+        let titles = self.original.stated_rules("").map(|rule| format!("“{}”", plain(&rule.title)));
+        list(&Vec::from_iter(titles))
     }
 }
 

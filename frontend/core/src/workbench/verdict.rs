@@ -1,7 +1,7 @@
 //! Words what the search of a model has found. A result keeps its bounds.
 
 use protocol::ids::ObjectKind;
-use protocol::trace::{JobTurn, TraceKind};
+use protocol::trace::{Code, JobTurn, TraceKind};
 use script::search::{
     ATTEMPTS_MAX, BYTES_MAX, Caveat, Cue, FAULTS_MAX, Growth, Mishap, Move, Progress, Status,
     TURNS_MAX,
@@ -59,7 +59,13 @@ fn last_error(subject: &Subject, steps: &str) -> Option<String> {
     let sent = own(moved).find(|it| matches!(log.at(*it).kind, TraceKind::RequestSent { .. }))?;
     let line = gutter::line_of(&parse(&text).ok()?, &subject.variant, &log, sent)?;
     let (line, client) = (Files::of(&text).locate(line).1, literal(client.name()));
-    Some(format!("Line {line} has thrown `{code}`, and {client} has started over."))
+    let reason = match Code::from(code.as_str()) {
+        Code::Conflict => ", because its key is already stored with another value or operation",
+        Code::Duplicate => ", because that draft has already been confirmed",
+        Code::Unmatched => ", because the row doesn't match its `where`",
+        _ => "",
+    };
+    Some(format!("Line {line} has thrown `{code}`{reason}. {client} has started over."))
 }
 
 /// The verdict above a diagram of the search's own run.

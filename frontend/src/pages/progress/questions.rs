@@ -85,8 +85,8 @@ mod tests {
         let course = &frontend_core::test_logs::COURSE;
         let lesson =
             course.lessons.iter().find(|it| it.entry.slug == "do-you-need-a-lock").unwrap();
-        assert_eq!(questions(lesson, &Answers::new()).len(), 6);
-        assert_eq!(questions(lesson, &[("booking".to_owned(), 0)].into()).len(), 7);
+        assert_eq!(questions(lesson, &Answers::new()).len(), 5);
+        assert_eq!(questions(lesson, &[("booking".to_owned(), 0)].into()).len(), 6);
     }
 
     #[test]

@@ -61,11 +61,14 @@ pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<St
             (JobTurn::Begins, _) => format!("Client {name} begins a job."),
             (JobTurn::Continues, _) => format!("Client {name} has run a line of its job."),
             (JobTurn::Stops, Some(condition)) => {
-                format!("Client {name} stops its job, because `{}`.", literal(condition))
+                format!("Client {name} stops its job, because `{}` is true.", literal(condition))
             }
             (JobTurn::Stops, None) => format!("Client {name} gives up after the failure."),
             (JobTurn::Retries, Some(condition)) => {
-                format!("Client {name} starts its job over, because `{}`.", literal(condition))
+                format!(
+                    "Client {name} starts its job over, because `{}` is true.",
+                    literal(condition)
+                )
             }
             (JobTurn::Retries, None) => format!("Client {name} starts its job over."),
             (JobTurn::Crashes, _) => {

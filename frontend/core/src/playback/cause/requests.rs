@@ -238,7 +238,13 @@ impl<'a> Requests<'a> {
                 let Some(position) = self.position(trip.message.sent) else { return };
                 let request = &mut self.all[position];
                 request.is_answered |= matches!(kind, TraceKind::ReplyReceived { .. });
-                request.results.extend(trip.result.filter(|result| *result == index));
+                if trip.result == Some(index) {
+                    // A copy's later result replaces its earlier one, such as the claim that a read makes.
+                    request
+                        .results
+                        .retain(|at| log.trip(*at).is_none_or(|it| it.copy != trip.copy));
+                    request.results.push(index);
+                }
             }
         }
     }

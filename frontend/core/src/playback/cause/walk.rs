@@ -146,14 +146,20 @@ impl<'a> Walk<'a> {
             }
             kind => matches!(kind, TraceKind::WriteApplied { .. }),
         };
-        let keys = written(&log.at(write).kind);
-        let replaced =
-            log.previous(write, |kind| written(kind).iter().any(|key| keys.contains(key)))?;
+        let replaced = previous_update(log, write)?;
         let mut earlier =
             requests.later(request.client, replaced).take_while(|it| it.sent < request.sent);
         let has_looked = earlier.any(|it| it.to == request.to);
         (is_blind && !has_looked && requests.behind(log, replaced)?.client != request.client)
             .then_some(replaced)
+    }
+
+    /// The update that a late `write` has replaced, although its client sent that one later.
+    fn newer_update(&self, write: usize) -> Option<usize> {
+        let (log, requests) = (self.log, self.requests());
+        let replaced = previous_update(log, write)?;
+        let (late, newer) = (requests.behind(log, write)?, requests.behind(log, replaced)?);
+        (newer.client == late.client && newer.sent > late.sent).then_some(replaced)
     }
 
     pub(super) fn use_at(&self, index: usize) -> Option<Use<'a>> {
@@ -216,7 +222,8 @@ impl<'a> Walk<'a> {
             let Some(source) = self.use_at(origin(self.log, first)) else { continue };
             if source.attempt != used.attempt {
                 if let Some(kind) = self.stop_of(source.attempt, input.read, &[]) {
-                    self.add_flaw(kind, tail);
+                    let newer = self.newer_update(first).map(Link::update);
+                    self.add_flaw(kind, tail.into_iter().chain(newer));
                     continue;
                 }
                 self.halfway(&source, input.read, &tail);
@@ -329,6 +336,12 @@ impl<'a> Walk<'a> {
             false => Link::update(change),
         }
     }
+}
+
+/// The last update before `write` that names one of its keys.
+fn previous_update(log: &Playback, write: usize) -> Option<usize> {
+    let keys = written(&log.at(write).kind);
+    log.previous(write, |kind| written(kind).iter().any(|key| keys.contains(key)))
 }
 
 /// Whether a client ends its work in these links.

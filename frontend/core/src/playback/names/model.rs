@@ -84,7 +84,8 @@ impl Names {
         self.object(node).map_or_else(
             || named(node),
             |(_, kind, identifier)| {
-                format!("{} `{identifier}`", kind.noun().trim_start_matches("a "))
+                let (_article, noun) = kind.noun().split_once(' ').unwrap_or_default();
+                format!("{noun} `{identifier}`")
             },
         )
     }

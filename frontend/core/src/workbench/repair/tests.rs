@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use lessons::html::plain_text;
-use script::search::Search;
+use script::search::{Progress, Search};
 
 use super::*;
 use crate::playback::Tone;
@@ -26,12 +26,18 @@ fn repair(id: &str) -> Repair {
 
 fn judge(repair: &Repair, code: &str) -> Verdict {
     let subject = repair.subject(code).unwrap_or_else(|it| panic!("{it:?} in\n{code}"));
-    let (script, request) = (subject.script(), repair.request(&subject, None));
-    let found =
-        Search::after(&script, "", &request.opening).and_then(|mut it| it.advance(usize::MAX));
-    let found = found.map(|it| Box::new(it.with_survivor(&script, "", &[])));
-    let answer = found.map_or_else(Answer::Failed, Answer::Progress);
+    let answer = search(repair, &subject, None).map_or_else(Answer::Failed, Answer::Progress);
     repair.verdict(code, &subject, &answer)
+}
+
+fn search(
+    repair: &Repair,
+    subject: &Subject,
+    failure: Option<&Failure>,
+) -> Result<Box<Progress>, String> {
+    let (script, request) = (subject.script(), repair.request(subject, failure));
+    let found = Search::after(&script, "", &request.opening)?.advance(usize::MAX)?;
+    Ok(Box::new(found.with_survivor(&script, "", &request.cues)))
 }
 
 fn replaced(code: &str, edits: &[(&str, &str)]) -> String {
@@ -53,7 +59,7 @@ fn only_the_right_suggestion_wins_and_each_verdict_has_a_run_that_agrees() {
         let starter = judge(&repair, &repair.editor.starter);
         assert!(starter.has_failed(), "{}", repair.question.id);
         let (id, caption) = (&repair.question.id, &starter.run.unwrap().caption);
-        writeln!(text, "# {id}\n{}\n{caption}\n", repair.task()).unwrap();
+        writeln!(text, "# {id}\n{}\n{}\n{caption}\n", repair.task(), starter.report.text).unwrap();
         for (index, suggestion) in repair.editor.suggestions.iter().enumerate() {
             let verdict = match &suggestion.code {
                 Some(code) => judge(&repair, code),
@@ -175,8 +181,34 @@ fn another_answer(repair: &Repair) -> String {
 fn a_right_answer_in_another_style_wins() {
     for repair in all() {
         let report = judge(&repair, &another_answer(&repair)).report;
-        assert_eq!(report.headline, "✓ Your fix holds", "{}: {report:?}", repair.question.id);
+        let condition = if repair.editor.opening.is_empty() { "" } else { ", if A goes first" };
+        let headline = format!("✓ Your fix holds{condition}");
+        assert_eq!(report.headline, headline, "{}: {report:?}", repair.question.id);
     }
+}
+
+#[test]
+fn a_verdict_on_typed_code_names_its_mistake_or_the_client_that_gives_up() {
+    let coordinator = repair("one-decision");
+    let typed = format!("{} ", coordinator.suggested(2).unwrap());
+    let Verdict { report, run, .. } = judge(&coordinator, &typed);
+    assert!(report.text.starts_with("A timeout doesn't cancel Coordinator's write"), "{report:?}");
+    let caption = run.unwrap().caption;
+    assert!(caption.contains(r#"wrote `decision = "abort"`"#), "{caption}");
+
+    // Its read has a token, so the ledger logs a claim before the value.
+    let challenge = repair("renew-your-way-in");
+    let text = judge(&challenge, &challenge.editor.starter).report.text;
+    assert!(text.contains("was based on its read"), "{text}");
+    let edit = ("- 5, { token }", "- 5, { token, version: old.version }");
+    let code = replaced(&challenge.editor.starter, &[edit]);
+    let starter = challenge.subject(&challenge.editor.starter).unwrap();
+    let failure =
+        Failure { progress: *search(&challenge, &starter, None).unwrap(), subject: starter };
+    let subject = challenge.subject(&code).unwrap();
+    let answer = Answer::Progress(search(&challenge, &subject, Some(&failure)).unwrap());
+    let report = challenge.verdict(&code, &subject, &answer).report;
+    assert!(report.next.starts_with("These rules allow A to give up"), "{report:?}");
 }
 
 /// `code`, with this text in place of `BODY` in the function that makes its first write.

@@ -1,7 +1,7 @@
 //! Decides whether a learner's function has won, and says why beside a run.
 
 use protocol::ids::ObjectKind;
-use protocol::trace::TraceKind;
+use protocol::trace::{JobTurn, TraceKind};
 use script::search::Status;
 use script::{Mistake, parse};
 
@@ -10,6 +10,7 @@ use crate::analysis::explain::caption;
 use crate::documents::Files;
 use crate::engine::simulation::{Preview, START_MS, Simulation};
 use crate::engine::stage::Report;
+use crate::playback::explanation::Explanation;
 use crate::playback::{Playback, Tone};
 use crate::workbench::findings::{Answer, Subject};
 use crate::workbench::{gutter, printout, verdict};
@@ -116,10 +117,11 @@ impl Repair {
             _ => (Standing::Undecided, report),
         };
         let mut verdict = self.with_run(standing, report, subject, answer.steps());
-        if verdict.is_won()
-            && verdict.run.as_ref().is_some_and(|it| it.snapshot.emphasis.has_harm())
-        {
-            verdict.report.next = "These rules still allow the damage below.".to_owned();
+        let (report, Some(run)) = (&mut verdict.report, &verdict.run) else { return verdict };
+        if standing == Standing::Won {
+            report.next = shortfall(run).unwrap_or_default();
+        } else if standing == Standing::Failed && report.text.is_empty() && report.html.is_empty() {
+            report.text = mistake(run).unwrap_or_default();
         }
         verdict
     }
@@ -160,17 +162,23 @@ impl Repair {
     ) -> Report {
         let (headline, lead) = match self.option_with(code) == Some(right) {
             true => ("✓ This fix holds", ""),
+            false if self.right_code().is_none() => {
+                ("✓ Your fix holds", "Ours changes a server instead: ")
+            }
             false => ("✓ Your fix holds", "Compare it with ours: "),
         };
-        let opening = match self.editor.opening.as_slice() {
-            [] => String::new(),
-            clients => format!("Every run started with a step of {}. ", clients.join(", then of ")),
+        let (condition, limit) = match self.editor.opening.join(" and then ") {
+            first if first.is_empty() => Default::default(),
+            first => (
+                format!(", if {first} goes first"),
+                format!("The search checked only {}, and no other start.", self.rules()),
+            ),
         };
         Report {
             html: format!("{lead}{}", self.explanation(right)),
-            note: format!("The search tried {}. {opening}{note}", faults(&subject.script())),
+            note: format!("The search tried {}. {note}", faults(&subject.script())),
             details: format!("{text} {details}"),
-            ..Report::new(Tone::Protection, headline, "")
+            ..Report::new(Tone::Protection, format!("{headline}{condition}"), limit)
         }
     }
 
@@ -203,6 +211,24 @@ impl Repair {
         }
         Verdict { standing, report, run, script }
     }
+}
+
+fn mistake(Preview { log, snapshot, .. }: &Preview) -> Option<String> {
+    Explanation::of_run(log)?.mistake(&snapshot.emphasis.names)
+}
+
+/// What goes wrong in the run of a function that has won.
+fn shortfall(Preview { log, snapshot, .. }: &Preview) -> Option<String> {
+    if snapshot.emphasis.has_harm() {
+        return Some("These rules still allow the damage below.".to_owned());
+    }
+    let stop = log.events().find(|event| {
+        matches!(&event.kind, TraceKind::JobMoved { turn: JobTurn::Stops, state, .. } if state.thrown.is_some())
+    })?;
+    let client = stop.node.name();
+    Some(format!(
+        "These rules allow {client} to give up, as it does below. Its job still needs a retry."
+    ))
 }
 
 /// Whether a client has sent a fencing token to a store.
