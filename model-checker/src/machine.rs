@@ -1,7 +1,7 @@
 //! Steps a state machine from its durable record. Restoring it before each input means that every
 //! schedule includes a crash between any two steps.
 
-use protocol::machine::{Effect, Effects, Machine};
+use protocol::machine::{Effect, Effects, Fingerprints, Machine};
 use protocol::trace::TraceKind;
 
 /// The result of applying one input to a state machine.
@@ -25,9 +25,22 @@ pub(crate) fn step<M: Machine>(
     now_ms: u64,
     input: M::Input,
 ) -> StepOutput<M> {
+    step_with(record, &mut Fingerprints::new(), rules, now_ms, input)
+}
+
+/// Like [`step`], for a machine that tells a retry by the `fingerprints` that it stores with its record.
+pub(crate) fn step_with<M: Machine>(
+    record: &M::Record,
+    fingerprints: &mut Fingerprints,
+    rules: M::Rules,
+    now_ms: u64,
+    input: M::Input,
+) -> StepOutput<M> {
     let mut machine = M::restore(Some(record.clone()), rules);
+    machine.restore_fingerprints(std::mem::take(fingerprints));
     let mut effects = Effects::<M>::new();
     machine.step(now_ms, input, &mut effects);
+    *fingerprints = machine.fingerprints().cloned().unwrap_or_default();
     let mut output = StepOutput {
         record: record.clone(),
         reply: None,

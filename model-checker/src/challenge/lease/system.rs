@@ -7,6 +7,7 @@ use protocol::fence::{
 };
 use protocol::invariant::{Field, Judge as _};
 use protocol::lease::{LeaseAuthority, LeaseInput, LeaseRecord, LeaseReply};
+use protocol::machine::Fingerprints;
 use protocol::object::{Reply, Request};
 use protocol::trace::field::stored_column;
 use protocol::trace::{JobTurn, ObjectRecord};
@@ -15,7 +16,7 @@ use script::{ClientCommand, GrantRef, Term, client};
 
 use super::{CLIENTS, LEASE, LeaseGame, Move};
 use crate::challenge::game::{dollars, valid};
-use crate::machine::step;
+use crate::machine::{step, step_with};
 
 const RUNS: &str = "the tests run every line of a challenge's model";
 
@@ -23,6 +24,7 @@ const RUNS: &str = "the tests run every line of a challenge's model";
 pub(in crate::challenge) struct State {
     lease: LeaseRecord,
     ledger: FenceRecord,
+    ledger_fingerprints: Fingerprints,
     pub(super) clients: Vec<Client>,
     now_ms: u64,
     pub(super) n_expiries: u8,
@@ -147,7 +149,13 @@ impl State {
     }
 
     fn call_ledger(&mut self, rules: FenceRules, input: FenceInput) -> Outcome {
-        let output = step::<FencedResource>(&self.ledger, rules, 0, input);
+        let output = step_with::<FencedResource>(
+            &self.ledger,
+            &mut self.ledger_fingerprints,
+            rules,
+            0,
+            input,
+        );
         self.ledger = output.record;
         Outcome::Ledger(output.reply.expect("atomic writes respond immediately"))
     }
