@@ -123,6 +123,8 @@ fn help(attempt: Attempt) -> AnyView {
     let listing =
         Listing::new("The rest of the file", fixed.lines().map(Line::of_pseudocode).collect());
     let calls = editor.calls.iter().map(|call| view! { <li>{with_code(call)}</li> });
+    let shows_calls =
+        !narrow_screen().get_untracked() && !attempt.repair.read_value().hides_tokens();
     let url = RwSignal::new(None);
     Effect::new(move |_| {
         let code = attempt.settled.get();
@@ -137,7 +139,7 @@ fn help(attempt: Attempt) -> AnyView {
     view! {
         <div class="repair-help">
             {(!editor.hint.is_empty()).then(|| view! {
-                <details open=!narrow_screen().get_untracked()><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
+                <details open=shows_calls><summary>"Calls you can use"</summary><ul>{calls.collect_view()}</ul></details>
                 <details><summary>"Hint"</summary><p>{with_code(&editor.hint)}</p></details>
             })}
             <details><summary>"Objects and rules"</summary>{code::still(listing)}</details>

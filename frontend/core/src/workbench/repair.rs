@@ -82,6 +82,11 @@ impl Repair {
         self.lesson.focus.iter().find(|it| it.step == prose.id)
     }
 
+    /// Whether the lesson has yet to introduce fencing tokens, which its list of calls would give away.
+    pub fn hides_tokens(&self) -> bool {
+        self.step().is_some_and(|step| step.hides_tokens)
+    }
+
     /// What an option changes in a server.
     pub fn server_code(&self, option: usize) -> Vec<Listing> {
         let steps = self.lesson.attempt(&self.question.id, option).into_iter();

@@ -87,22 +87,24 @@ fn difference(
     found: &Ending,
 ) -> Option<Report> {
     let mut pairs = expected.values.iter().zip(&found.values);
-    let (headline, text) = if found.holds_lease && !expected.holds_lease {
-        // The lease expires, so the rules can hold.
-        let text = "The rules hold, but even without a fault, the next client has to wait until that \
-                    lease expires. Release it in a `finally` block.";
-        (format!("{client} never releases its lease."), text.to_owned())
-    } else if !found.is_done && expected.is_done {
+    let (headline, text) = if !found.is_done && expected.is_done {
         let text = format!("{premise}, {client} keeps starting over or waiting.");
         (format!("{client} never finishes."), text)
-    } else {
-        let (((object, key), right), (_, own)) = pairs.find(|(right, own)| right != own)?;
+    } else if let Some((((object, key), right), (_, own))) = pairs.find(|(right, own)| right != own)
+    {
         let [right, own] = [right, own]
             .map(|it| found.names.column(object, key, it.as_ref().unwrap_or(&Column::Null)));
         let field = found.names.field(object, key);
         let text =
             format!("{premise}, {client} should leave `{field}` at {right}, but it leaves {own}.");
         ("This function breaks no rule, but doesn't do its job.".to_owned(), text)
+    } else if found.holds_lease && !expected.holds_lease {
+        // The lease expires, so the rules can hold.
+        let text = "The rules hold, but even without a fault, the next client has to wait until that \
+                    lease expires. Release it in a `finally` block.";
+        (format!("{client} never releases its lease."), text.to_owned())
+    } else {
+        return None;
     };
     Some(Report::new(Tone::Harm, headline, text))
 }

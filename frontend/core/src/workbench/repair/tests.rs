@@ -181,9 +181,10 @@ fn another_answer(repair: &Repair) -> String {
 fn a_right_answer_in_another_style_wins() {
     for repair in all() {
         let report = judge(&repair, &another_answer(&repair)).report;
-        let condition = if repair.editor.opening.is_empty() { "" } else { ", if A goes first" };
-        let headline = format!("✓ Your fix holds{condition}");
-        assert_eq!(report.headline, headline, "{}: {report:?}", repair.question.id);
+        let place = format!("{}: {report:?}", repair.question.id);
+        assert!(report.headline.starts_with("✓ Your fix holds"), "{place}");
+        let has_opening = !repair.editor.opening.is_empty();
+        assert_eq!(report.text.contains("A takes the first step"), has_opening, "{place}");
     }
 }
 
@@ -247,6 +248,12 @@ fn a_function_that_returns_early_swallows_errors_or_never_releases_loses() {
     let gap = repair("gap");
     let code = edited(&gap, &[("await lock.release(token);", "")]);
     assert_eq!(judge(&gap, &code).report.headline, "A never releases its lease.");
+    let challenge = repair("renew-your-way-in");
+    let renewal = "token = await lock.renew(token, TTL);";
+    let code =
+        replaced(&challenge.editor.starter, &[(renewal, "if (token > 0) throw new Error();")]);
+    let headline = judge(&challenge, &code).report.headline;
+    assert!(headline.ends_with("doesn't do its job."), "{headline}");
 }
 
 #[test]

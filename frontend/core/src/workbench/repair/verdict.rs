@@ -170,8 +170,10 @@ impl Repair {
         let (condition, limit) = match self.editor.opening.join(" and then ") {
             first if first.is_empty() => Default::default(),
             first => (
-                format!(", if {first} goes first"),
-                format!("The search checked only {}, and no other start.", self.rules()),
+                format!(" for {}", self.rules()),
+                format!(
+                    "The search checked nothing else, and only runs in which {first} takes the first step."
+                ),
             ),
         };
         Report {
