@@ -169,7 +169,16 @@ test("each lesson's scene is in a link that no chat cuts off", () =>
     });
     assert.ok(lengths.length > 20);
     // The address of a copy, the step and the variant take the rest.
-    assert.deepEqual(lengths.filter(([, length]) => length > 1_800), []);
+    for (const [slug] of lengths.filter(([, length]) => length > 1_800)) {
+      // A lesson with a model shares only its open variant.
+      const { focus } = await (await page.request.get(`/lessons/${slug}.json`)).json();
+      for (const [variant, [{ step }]] of Map.groupBy(focus, (it) => it.variant)) {
+        await page.goto(`/lessons/${slug}?rules=${variant}&step=${step}`);
+        await page.getByTestId("share").click();
+        const link = await until(() => page.getByTestId("link-text").inputValue());
+        assert.ok(link.length < 1_900, `${slug} ${variant}: ${link.length}`);
+      }
+    }
   }));
 
 test("a mistake in a script is told at its line, and a script from a word processor is read", () =>

@@ -288,14 +288,13 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let shared = Memo::new(move |_| {
         let mut script = (*session.script()).clone();
         script.title.clone_from(&title);
-        let step = session.step.get().min(session.n_steps());
-        SharedScenario {
-            text: script.to_string(),
-            drawn: None,
-            variant: session.variant.get(),
-            step,
-            run: None,
+        let (mut variant, step) =
+            (session.variant.get(), session.step.get().min(session.n_steps()));
+        // A model and the other variants' steps would make a link too long for a chat.
+        if !script.models.is_empty() {
+            script = script.of_variant(&std::mem::take(&mut variant));
         }
+        SharedScenario { text: script.to_string(), drawn: None, variant, step, run: None }
     });
     view! {
         <div
