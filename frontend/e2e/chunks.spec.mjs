@@ -50,7 +50,9 @@ test("the tabs and their faults need no simulator, and a link waits for it", opt
   browser.visit({ networkErrors: ["ERR_FAILED", "chunk"] }, async (page) => {
     const [system, allow] = [new RunningPage(page), await block(page, "simulator")];
     await system.open();
-    await system.sendStaleToken();
+    await system.press("Fencing token", "stale token");
+    await system.press("Pause a client", "B has finished a deposit");
+    await system.press(/^Resume A/, "rejects A's stale write");
     await system.says("This result has no suggestion");
     await page.reload();
     await page.getByText("The simulator failed to load").waitFor();

@@ -37,10 +37,7 @@ test("the first lesson starts at its fix for a visitor who has lost the deposit,
     const [home, lesson] = [new HomePage(page), new LessonPage(page)];
     const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
     const loss = page.getByRole("region", { name: "Outcome" }).and(page.locator("[data-tone=harm]"));
-    await new RunningPage(page).open("/lab");
-    await press("Show me");
-    await loss.waitFor();
-    await page.goto(`/${new URL(page.url()).hash}`);
+    await new RunningPage(page).open("/#run=2.lock.100.-5.20.30.40.A.A.halt-A.B.expire.B.B.B.B.recover-A.A.end");
     await loss.waitFor();
     await lesson.open(HOLDER.slug);
     await page.getByRole("link", { name: "Go straight to the fix" }).waitFor();

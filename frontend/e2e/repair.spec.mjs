@@ -156,8 +156,8 @@ test("a crashed coordinator stays down until its restart, and the run that break
     await page.getByText("You did it").waitFor();
     await lesson.goOn();
 
-    await lesson.suggest("Skip a second vote");
-    await page.locator(".repair-run[aria-busy=true]").waitFor();
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await Promise.all([page.locator(".repair-run[aria-busy=true]").waitFor(), lesson.suggest("Skip a second vote")]);
     await page.locator(".repair-run[aria-busy=false]").getByText("arrived late").first().waitFor();
     await lesson.suggest("Decide only once");
     await lesson.repairHolds.waitFor();

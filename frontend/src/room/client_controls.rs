@@ -36,24 +36,21 @@ pub(super) fn ClientControls(
         })
     };
     let (script, variant) = (session.script(), session.variant.get_untracked());
-    let row = match script.interpreter(&variant, client.as_str()) {
-        Some(_) => step_button(session, client.clone(), newest, act),
-        None => {
-            let (node, scenario) =
-                (NodeId::Client(client.clone()), node_controls::scenario(session));
-            node_controls::row(node, &scenario, false.into(), newest, act)
-        }
-    };
+    let step = script
+        .interpreter(&variant, client.as_str())
+        .map(|_| step_button(session, client.clone(), newest, act));
+    let (node, scenario) = (NodeId::Client(client.clone()), node_controls::scenario(session));
+    let row = node_controls::row(node, &scenario, false.into(), newest, act);
     view! {
         <section class="part-of-seat" aria-label=format!("You control client {client}") data-testid="part">
             <p class="soft">{format!("You control client {client}. Lock your phone to pause it.")}</p>
             <p role="status">{last_event}</p>
-            <div class="client-buttons">{row}</div>
+            <div class="client-buttons">{step} {row}</div>
         </section>
     }
 }
 
-/// A client that has a function sends only that function's requests.
+/// Sends the next request of the client's function.
 fn step_button(
     session: Session,
     client: Label,

@@ -103,6 +103,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
     let crumb = view! { <p class="crumb">{parent} <b>{title.clone()}</b></p> }.into_any();
     let (lab_view, judged) = (game.lab.view, Judged::provide());
     let has_verdict = Memo::new(move |_| judged.verdict.read().is_some());
+    let has_editor = move || game.screen.get() == Screen::Fixes && editor::is_offered(game);
     let figure = move || match has_verdict.get() {
         true => editor::figure(),
         false => untrack(|| figure(game, stage)),
@@ -118,7 +119,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
                 {toolbar}
                 {skip}
             </Toolbar>
-            <main id="main" class="challenge" tabindex="-1">
+            <main id="main" class="challenge" data-editor=move || has_editor().then_some("") tabindex="-1">
                 <div class="challenge-panel">
                     <div class="challenge-intro">
                         <p class="eyebrow">{eyebrow}</p>
