@@ -28,16 +28,16 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     await lesson.runTo(CRASH.step("second"));
     assert.match(await lesson.rejection(), /Bob votes no.*\$120.*\$100/is);
 
-    await lesson.runTo(CRASH.step("unrelated"));
-    await lesson.run();
-    assert.match(await stage.innerText(), /COMMIT\s+done/);
-    await lesson.showsBalances({ alice: 70, bob: 130 });
-
-    await lesson.run();
-    assert.equal(await lesson.broken.count(), 0);
     await lesson.runToEnd();
+    assert.equal(await lesson.broken.count(), 0);
     // Accounts in doubt go on asking: what the reader was told stays, whatever comes late.
     assert.equal(await page.evaluate(() => globalThis.nTakenBack), 0);
+
+    // A learner watches the restart in the other variants.
+    await lesson.openLiveAt(CRASH.step("back", "vote"));
+    await lesson.answer(/It aborts/);
+    assert.match(await stage.innerText(), /ABORT\s+done/);
+    assert.doesNotMatch(await stage.locator(".stage-cards").innerText(), /in doubt/);
   }));
 
 /** Counts in the page how often a verdict goes away again while its question stays. */

@@ -27,7 +27,7 @@ const setAlice = (db, balance) => db.query("UPDATE accounts SET balance = $1 WHE
 test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and a plain read loses it", async () => {
   assertSays(
     "course/the-paused-holder/text.md",
-    "You may be wondering why we didn't just use `SELECT … FOR UPDATE`.",
+    "Why not just use `SELECT … FOR UPDATE`?",
     "For existing rows in one database, you often should: the lock and the write share a transaction, so whatever takes the lock away also aborts the write.",
   );
   for (const [lock, expected] of [
