@@ -12,7 +12,8 @@ async function charge() {
   while (true) try {
     await ledger.write(ROW,
       old.value - 30, { token,
-      key: crypto.randomUUID() });
+      key: crypto.randomUUID(),
+      operation: "charge" });
     break;
   } catch (error: any) {
     if (error.code !== "timeout")
