@@ -23,6 +23,8 @@ pub(crate) struct Judged {
     starter: RwSignal<Option<Verdict>>,
     /// The latest run, which stays on the stage, dimmed, while the code has none.
     run: RwSignal<Option<Preview>>,
+    /// Whether the verdict is on the page. Its code may load after the first one is known.
+    has_figure: RwSignal<bool>,
     /// The line of the file that sent the request which is selected in the diagram.
     selected_line: RwSignal<Option<usize>>,
 }
@@ -33,6 +35,7 @@ impl Judged {
             verdict: RwSignal::new(None),
             starter: RwSignal::new(None),
             run: RwSignal::new(None),
+            has_figure: RwSignal::new(false),
             selected_line: RwSignal::new(None),
         };
         provide_context(judged);

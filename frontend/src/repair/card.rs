@@ -42,7 +42,7 @@ fn suggestions(attempt: Attempt, judged: Judged) -> AnyView {
     let is_awaited = StoredValue::new(false);
     Effect::new(move |_| {
         let standing = judged.verdict.read().as_ref().map(|it| it.standing);
-        if standing.is_some() && is_awaited.get_value() {
+        if judged.has_figure.get() && standing.is_some() && is_awaited.get_value() {
             is_awaited.set_value(standing == Some(Standing::Pending));
             show(Subject::Verdict);
         }

@@ -18,7 +18,7 @@ const STEP_MS: usize = 250;
 const RUN_MS_MAX: usize = 2_500;
 
 pub(crate) fn figure() -> Option<AnyView> {
-    let Judged { verdict: own, starter, run, selected_line } = use_context()?;
+    let Judged { verdict: own, starter, run, has_figure, selected_line } = use_context()?;
     let verdict = Signal::derive(move || {
         own.get().or_else(|| starter.get()).unwrap_or_else(Verdict::pending)
     });
@@ -31,7 +31,8 @@ pub(crate) fn figure() -> Option<AnyView> {
     Effect::new(move |_| {
         selected_line.set(selected.get().and_then(|index| verdict.read().line_of(index)));
     });
-    on_cleanup(move || _ = selected_line.try_set(None));
+    Effect::new(move |_| has_figure.set(true));
+    on_cleanup(move || _ = (has_figure.try_set(false), selected_line.try_set(None)));
     let frame = animation(own);
     let diagram = move || {
         let first = has_run.get().then(|| run.get_untracked())??;
