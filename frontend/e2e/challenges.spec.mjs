@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { until } from "../../worker/tests/support.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 import { editorOf } from "./sandbox-page.mjs";
 
@@ -199,7 +200,7 @@ test("on a phone, the first fix and each verdict are on the first screen", () =>
       ["same-key", "found no attack on this fix"],
     ]) {
       await page.goto(`/challenges/charge-twice#fix=${fix}`);
-      const { y } = await page.getByText(text).first().boundingBox();
+      const { y } = await until(() => page.getByText(text).first().boundingBox(), `${text} to be visible`);
       assert.ok(y > 0 && y < 580, `${text} is at ${y} px`);
     }
   }));
