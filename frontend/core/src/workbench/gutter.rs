@@ -4,9 +4,10 @@
 
 use protocol::ids::Label;
 use protocol::trace::TraceKind;
-use script::Script;
+use script::{Script, parse};
 use serde::Serialize;
 
+use crate::documents::Files;
 use crate::engine::job::{Place, is_paused, places};
 use crate::playback::{Playback, Snapshot};
 
@@ -84,4 +85,10 @@ pub fn line_of(script: &Script, variant: &str, log: &Playback, index: usize) -> 
         Place::after(script.interpreter(variant, client.name())?, log.slice(0..sent)).gap()?;
     let is_watchdog = operation.as_str() == "renew" && &*gap.call != "renew";
     (is_own != Some(false) && !is_watchdog).then_some(gap.number)
+}
+
+/// Like [`line_of`], for a run of the script with this `text`, and by the numbers of the user's file.
+pub(super) fn line_in_file(text: &str, variant: &str, log: &Playback, index: usize) -> Option<usize> {
+    let line = line_of(&parse(text).ok()?, variant, log, index)?;
+    Some(Files::of(text).locate(line).1)
 }

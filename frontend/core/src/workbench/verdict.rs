@@ -6,12 +6,11 @@ use script::search::{
     ATTEMPTS_MAX, BYTES_MAX, Caveat, Cue, FAULTS_MAX, Growth, Mishap, Move, Progress, Status,
     TURNS_MAX,
 };
-use script::{JobFault, Script, parse};
+use script::{JobFault, Script};
 use strum::VariantArray as _;
 
 use super::findings::{Answer, Subject};
 use super::{gutter, printout};
-use crate::documents::Files;
 use crate::engine::stage::Report;
 use crate::playback::{Playback, Tone};
 use crate::wording::{capitalize, count, list, literal, plain};
@@ -57,8 +56,8 @@ fn last_error(subject: &Subject, steps: &str) -> Option<String> {
         _ => None,
     })?;
     let sent = own(moved).find(|it| matches!(log.at(*it).kind, TraceKind::RequestSent { .. }))?;
-    let line = gutter::line_of(&parse(&text).ok()?, &subject.variant, &log, sent)?;
-    let (line, client) = (Files::of(&text).locate(line).1, literal(client.name()));
+    let line = gutter::line_in_file(&text, &subject.variant, &log, sent)?;
+    let client = literal(client.name());
     let reason = match Code::from(code.as_str()) {
         Code::Conflict => ", because its key is already stored with another value or operation",
         Code::Duplicate => ", because that draft has already been confirmed",

@@ -7,7 +7,6 @@ use script::{Mistake, parse};
 
 use super::{Repair, faults};
 use crate::analysis::explain::caption;
-use crate::documents::Files;
 use crate::engine::simulation::{Preview, START_MS, Simulation};
 use crate::engine::stage::Report;
 use crate::playback::explanation::Explanation;
@@ -55,9 +54,7 @@ impl Verdict {
 
     /// The line of the file that sent the request of the run's event at `index`.
     pub fn line_of(&self, index: usize) -> Option<usize> {
-        let text = self.script.as_ref()?;
-        let line = gutter::line_of(&parse(text).ok()?, "", &self.run.as_ref()?.log, index)?;
-        Some(Files::of(text).locate(line).1)
+        gutter::line_in_file(self.script.as_ref()?, "", &self.run.as_ref()?.log, index)
     }
 
     /// A failing run after each of its clients' steps, for an animation that ends on [`Self::run`].
