@@ -32,7 +32,6 @@ mod names;
 mod object;
 mod own_script;
 mod pace;
-pub mod rejection;
 pub mod snapshot;
 mod staging;
 mod status;
@@ -58,7 +57,6 @@ pub use steps::{EDITED_ID_PREFIX, RESENDER};
 use consequences::Consequences;
 use entry::Entry;
 use intervals::Intervals;
-use rejection::rejection_outcome;
 pub use steps::StepSpan;
 use timing::Timing;
 use tracker::Tracker;
@@ -394,7 +392,7 @@ impl Playback {
     /// Whether the event is a rejection or violates an invariant. Lessons highlight these events.
     pub fn is_decisive(&self, index: usize) -> bool {
         self.event(index).is_some_and(|event| {
-            rejection_outcome(&event.kind).is_some() || self.has_violation_at(event.seq)
+            event.kind.rejection().is_some() || self.has_violation_at(event.seq)
         })
     }
 

@@ -4,7 +4,6 @@
 
 use frontend_core::narration;
 use frontend_core::playback::Playback;
-use frontend_core::playback::rejection::rejection_outcome;
 use frontend_core::wording::title;
 use leptos::html::Ol;
 use leptos::prelude::*;
@@ -129,17 +128,13 @@ fn line(log: &Playback, index: usize) -> Option<Line> {
 fn class(kind: &TraceKind) -> &'static str {
     use TraceKind::*;
     match kind {
-        _ if rejection_outcome(kind).is_some() => "rejected",
+        _ if kind.rejection().is_some() => "rejected",
         LeaseGranted { .. }
         | LeaseRenewed { .. }
         | ElectionStored { .. }
         | Prepared { .. }
         | Claimed { .. } => "holds",
-        WriteApplied { .. }
-        | RowModified { .. }
-        | HoldCommitted { .. }
-        | OperationApplied { .. }
-        | EffectPerformed { .. } => "good",
+        _ if kind.is_update() || matches!(kind, HoldCommitted { .. }) => "good",
         Crashed { .. }
         | RequestDropped { .. }
         | RequestDelayed { .. }

@@ -279,7 +279,7 @@ impl<M: ObjectType> Host<M> {
                 Effect::Log(kind, decision) => {
                     self.detect_crash_point(&kind, turn);
                     // A provider has no alarm, so an unrelated request may find a settlement due.
-                    let request = request.filter(|_| !kind.is_settlement());
+                    let request = request.filter(|_| !kind.facts().is_spontaneous);
                     self.push(now_ms, request, kind, decision, turn);
                 }
                 Effect::Defer(input) => turn.deferred = Some((STORE_DELAY_MS, input)),

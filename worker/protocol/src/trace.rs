@@ -25,9 +25,9 @@ use serde::{Deserialize, Serialize};
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
 pub use event::{
-    Basis, Code, CrashPoint, DecidedBy, DeliveryMode, Dependency, GrantedBy, Iteration, JobInput,
-    JobState, JobTurn, Marker, MessageId, MessageParams, Note, RequestParams, Storage, TraceKind,
-    Verb, sender_of,
+    Basis, Code, CrashPoint, DecidedBy, DeliveryMode, Dependency, Facts, GrantedBy, Iteration,
+    JobInput, JobState, JobTurn, Marker, MessageId, MessageParams, Note, RequestParams, Role,
+    Storage, TraceKind, Verb, sender_of,
 };
 pub(crate) use event::{client_lifecycle, decided};
 pub use experiment_kind::{ExperimentKind, OFF_SCRIPT_STEP};

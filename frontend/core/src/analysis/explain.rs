@@ -14,7 +14,6 @@ use crate::analysis::narration;
 use crate::kinds;
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Object, Playback};
 use crate::wording::capitalize;
 
@@ -62,7 +61,7 @@ pub struct Counterfactual {
 /// Explains the event at `index`. Returns `None` if it is not a rejection.
 pub fn rejection(log: &Playback, names: &Names, index: usize) -> Option<Rejection> {
     let event = log.shared_event(index)?;
-    let outcome = rejection_outcome(&event.kind)?;
+    let outcome = event.kind.rejection()?;
     let before = log.snapshot_at(index);
     let object = before.object(&event.node)?;
     let (presented, stored) = kinds::facts(object, &event.kind)?;
@@ -138,7 +137,7 @@ fn counterfactual(
     let events = kinds::rerun(&Rerun { object, params, rule, off, clock_ms }, event)?;
     let last = events.last()?;
     let replayed = TraceEvent { kind: last.clone(), ..event.clone() };
-    let still_rejected = rejection_outcome(last).is_some();
+    let still_rejected = last.rejection().is_some();
     let sentence = match kinds::consequence(object, last, names) {
         Some(sentence) => sentence,
         None if still_rejected => {

@@ -4,7 +4,6 @@ use super::card::Moment;
 use crate::analysis::explain::{rejection, why};
 use crate::analysis::narration::sentence;
 use crate::diagram::layout::grid::tests::{all_rows, check};
-use crate::playback::rejection::rejection_outcome;
 use crate::testing::test_logs::play;
 use crate::wording::plain;
 
@@ -20,7 +19,7 @@ fn screen(script: &str) -> String {
         if event.node.object_kind().is_some() && index >= log.steps()[0].start {
             lines.push(format!("transcript: {text}"));
         }
-        if rejection_outcome(&event.kind).is_some() {
+        if event.kind.rejection().is_some() {
             assert!(rejection(&log, log.names(), index).is_some(), "{text}");
         }
     }

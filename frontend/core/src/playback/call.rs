@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use protocol::fence::RowStatement;
 use protocol::ids::{FencingToken, NodeId};
 use protocol::provider::effect_text;
 use protocol::trace::{RequestParams, TraceEvent, TraceKind, Verb, sender_of};
@@ -59,16 +58,13 @@ fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent, time_ms: u64) {
 /// Infers a request's operation, summary and parameters from the event that it caused.
 pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
     let no_params = RequestParams::default();
+    let verb = kind.facts().operation.cloned().unwrap_or_else(|| "request".into());
     let with_token =
         |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
     match kind {
         _ if let Some(statement) = kind.row_statement() => {
             let (token, change) = (statement.token, statement.change.clone());
-            (
-                row_verb(statement),
-                statement.to_string(),
-                RequestParams { token, change, ..no_params },
-            )
+            (verb, statement.to_string(), RequestParams { token, change, ..no_params })
         }
         TraceKind::DraftRetrieved { draft, .. }
         | TraceKind::EffectRefused { operation: Verb::Retrieve, draft: Some(draft), .. } => {
@@ -142,62 +138,6 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (Verb, String, RequestParams) {
         TraceKind::EffectsCounted { action, .. } => {
             (Verb::Count, format!("count {action}"), no_params)
         }
-        _ => {
-            let name = operation(kind).unwrap_or_else(|| "request".into());
-            (name.clone(), name.to_string(), no_params)
-        }
+        _ => (verb.clone(), verb.to_string(), no_params),
     }
-}
-
-/// The operation behind an event, for a caller that needs none of the request's fields.
-pub(crate) fn operation(kind: &TraceKind) -> Option<Verb> {
-    use TraceKind::*;
-    Some(match kind {
-        _ if kind.is_settlement() => return None,
-        _ if let Some(statement) = kind.row_statement() => row_verb(statement),
-        LeaseGranted { .. }
-        | LeaseRefused { .. }
-        | WaiterQueued { .. }
-        | RequestRepeated { .. }
-        | RequestExpired { .. }
-        | RequestConflicted { .. }
-        | TokensExhausted => Verb::Acquire,
-        WaiterLeft { .. } => Verb::Leave,
-        WriteConflicted { .. } => Verb::Write,
-        OperationNumbered { .. }
-        | OperationApplied { .. }
-        | OperationRepeated { .. }
-        | OperationConflicted { .. }
-        | OperationMisplaced { .. }
-        | OperationRefused { .. } => Verb::Apply,
-        WorkBegun { .. } => Verb::Work,
-        ShardSealed { .. } => Verb::Seal,
-        ShardOpened { .. } => Verb::Open,
-        PreparingRecorded { .. } | RunRefused { .. } | OutcomeTold { .. } => Verb::Run,
-        HoldResolved { .. } | ResolveSent { .. } => Verb::Resolve,
-        Prepared { .. } | PrepareRefused { .. } => Verb::Prepare,
-        HoldCommitted { .. } => Verb::Commit,
-        HoldAborted { .. } | TombstoneLeft { .. } => Verb::Abort,
-        DecisionRefused { decision, .. } => Verb::from(*decision),
-        WrittenOff { .. } => Verb::WriteOff,
-        TransactionForgotten | ForgetRefused { .. } => Verb::Forget,
-        Locked { .. } | LockRefused { .. } => Verb::Lock,
-        Unlocked { .. } | UnlockRefused { .. } => Verb::Unlock,
-        ElectionStored { .. } | ElectionRefused { .. } => Verb::Put,
-        ElectionDeleted { .. } => Verb::Delete,
-        EffectPerformed { draft: None, .. } | EffectReplayed { draft: None, .. } => Verb::Call,
-        EffectPerformed { .. } | EffectReplayed { .. } | DraftProcessing { .. } => Verb::Confirm,
-        DraftRetrieved { .. } => Verb::Retrieve,
-        DraftCreated { .. } => Verb::Create,
-        EffectsCounted { .. } => Verb::Count,
-        CallDisturbed { operation, .. }
-        | EffectRefused { operation, .. }
-        | LossNoticed { operation, .. }
-        | MessageDelivered { operation, .. } => operation.clone(),
-        _ => return None,
-    })
-}
-
-fn row_verb(statement: &RowStatement) -> Verb {
-    if statement.change.is_some() { Verb::Modify } else { Verb::Select }
 }

@@ -182,15 +182,11 @@ fn changes_state(event: &TraceEvent, node: &NodeId) -> bool {
     match event.kind {
         // Redlock's harm is on a client, and lasts until a client next tries to lock.
         TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => node.is_client(),
-        TraceKind::WriteApplied { .. }
-        | TraceKind::RowModified { .. }
-        | TraceKind::OperationApplied { .. }
-        | TraceKind::EffectPerformed { .. }
-        | TraceKind::LeaseGranted { .. }
+        TraceKind::LeaseGranted { .. }
         | TraceKind::ElectionStored { .. }
         | TraceKind::PreparingRecorded { .. }
         | TraceKind::Prepared { .. } => event.node == *node,
-        _ => false,
+        _ => event.kind.is_update() && event.node == *node,
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use protocol::ids::NodeId;
 use protocol::sorted::SortedMap;
-use protocol::trace::{GrantedBy, MessageId, TraceEvent, TraceKind, Verb, sender_of};
+use protocol::trace::{MessageId, Role, TraceEvent, TraceKind, Verb, sender_of};
 
 use super::call::infer_request;
 use super::entry::Entry;
@@ -233,26 +233,5 @@ fn is_repeatable(kind: &TraceKind) -> bool {
 /// Whether an object's event says what it did with a message. The others only accompany a message,
 /// such as an expiry that the object notices while it handles one.
 fn is_result(kind: &TraceKind) -> bool {
-    use TraceKind::*;
-    !matches!(
-        kind,
-        LeaseExpired { .. }
-            | LeaseGranted { by: GrantedBy::Queue, .. }
-            | KeyForgotten { .. }
-            | LockDelayBegun { .. }
-            | WaiterTimedOut { .. }
-            | WorkDone { .. }
-            | PrecommitRecorded { .. }
-            | DecisionRecorded { .. }
-            | TransactionDone { .. }
-            | DecidedAlone { .. }
-            | BallotBegun { .. }
-            | OutcomeLearned { .. }
-            | MixedFound { .. }
-            | Crashed { .. }
-            | Restarted { .. }
-            | AlarmFired { .. }
-            | FaultsSet { .. }
-            | CallDisturbed { .. }
-    )
+    kind.facts().role != Role::Incidental
 }

@@ -88,7 +88,12 @@ pub fn line_of(script: &Script, variant: &str, log: &Playback, index: usize) -> 
 }
 
 /// Like [`line_of`], for a run of the script with this `text`, and by the numbers of the user's file.
-pub(super) fn line_in_file(text: &str, variant: &str, log: &Playback, index: usize) -> Option<usize> {
+pub(super) fn line_in_file(
+    text: &str,
+    variant: &str,
+    log: &Playback,
+    index: usize,
+) -> Option<usize> {
     let line = line_of(&parse(text).ok()?, variant, log, index)?;
     Some(Files::of(text).locate(line).1)
 }

@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use frontend_core::explain;
 use frontend_core::explain::stake::Standing;
-use frontend_core::playback::rejection::rejection_outcome;
 use frontend_core::playback::{Playback, Snapshot, Status};
 use leptos::prelude::*;
 
@@ -67,7 +66,7 @@ pub(super) fn content(
 fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usize)> {
     let kind_at = |index: usize| {
         let event = log.event(index)?;
-        Some((event.kind.tag(), rejection_outcome(&event.kind)?, &event.decided_by))
+        Some((event.kind.tag(), event.kind.rejection()?, &event.decided_by))
     };
     let mut cards: Vec<(usize, usize)> = Vec::new();
     for index in events.filter(|index| kind_at(*index).is_some()) {

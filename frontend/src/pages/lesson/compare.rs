@@ -5,7 +5,6 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use frontend_core::narration;
-use frontend_core::playback::rejection::rejection_outcome;
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::outline::{Page, Part};
 use frontend_core::session::record::Record;
@@ -282,7 +281,7 @@ fn events_of(session: Session, id: &str) -> Range<usize> {
 
 fn has_rejection(session: Session, id: &str) -> bool {
     let events = events_of(session, id);
-    session.playback.read().slice(events).any(|event| rejection_outcome(&event.kind).is_some())
+    session.playback.read().slice(events).any(|event| event.kind.rejection().is_some())
 }
 
 fn has_damage(session: Session, id: &str, scripted: &[StepFocus]) -> bool {

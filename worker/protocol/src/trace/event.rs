@@ -6,6 +6,7 @@ use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 use crate::ids::Label;
 
 mod request_params;
+mod facts;
 mod job_state;
 mod kind;
 pub(crate) mod client_lifecycle;
@@ -17,6 +18,7 @@ mod message_params;
 mod upgrade;
 
 pub use code::Code;
+pub use facts::{Facts, Role};
 pub use job_state::{Basis, Dependency, Iteration, JobInput, JobState, JobTurn};
 pub use kind::TraceKind;
 pub use message_params::MessageParams;

@@ -13,7 +13,6 @@ use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_l
 use crate::diagram::sequence::{self, Part, Row};
 use crate::playback::cause::{Cause, Length};
 use crate::playback::explanation::Explanation;
-use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::{Finding, Verdict, transaction_of};
 use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::wording::{capitalize, earlier_imbalance, signed_dollars};
@@ -83,7 +82,7 @@ fn of_recovery(
         Some(NodeId::Object(ObjectKind::Transaction, name)) => Some(name),
         _ => None,
     });
-    let name = name.filter(|_| !is_stopped(&event.kind))?;
+    let name = name.filter(|_| !event.kind.is_stopped())?;
     let decision = log.slice(events.clone()).rev().find_map(|event| match event.kind {
         TraceKind::TransactionDone { decision } if event.node.name() == name.as_str() => {
             Some(decision)
@@ -136,7 +135,7 @@ fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
         log.experiment_at(events.end).is_some() && log.slice(index..events.end).any(is_drop)
     };
     let rejection = rows.iter().rev().find_map(|row| {
-        let index = row.events.iter().copied().find(|index| is_stopped(&log.at(*index).kind))?;
+        let index = row.events.iter().copied().find(|index| log.at(*index).kind.is_stopped())?;
         let retries =
             |later: &Row<'_>| later.index > index && later.nodes() == row.nodes() && later.is_news;
         let is_overcome = row.nodes()[0].is_client() && rows.iter().any(retries);

@@ -108,7 +108,7 @@ fn every_rejection_in_the_lessons_is_explained() {
     for (name, log) in all_lessons() {
         for index in 0..log.len() {
             let Some(event) = log.event(index) else { continue };
-            if rejection_outcome(&event.kind).is_some() {
+            if event.kind.rejection().is_some() {
                 let explained = rejection(&log, &Names::default(), index);
                 let explained = explained.unwrap_or_else(|| panic!("{name}: {event:?}"));
                 assert_ne!(explained.rule_info.name, "a fixed rule", "{name}: {event:?}");

@@ -6,7 +6,6 @@ use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, Verb, sender
 
 use super::logged;
 use crate::playback::Playback;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::trip::{Fate, Loss, Trip};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,11 +107,11 @@ impl Call {
             // A read that raises the fence logs a claim first.
             kind @ TraceKind::ValueRead { .. } if self.request.is_none() => {
                 (self.operation, self.outcome) =
-                    (Some(Verb::Read), logged::outcome(kind).map(|code| code.to_string()));
+                    (Some(Verb::Read), kind.facts().outcome.cloned().map(|code| code.to_string()));
             }
             kind if at_receiver && self.outcome.is_none() => {
-                self.is_rejected = rejection_outcome(kind).is_some();
-                self.outcome = logged::outcome(kind).map(|code| code.to_string());
+                self.is_rejected = kind.rejection().is_some();
+                self.outcome = kind.facts().outcome.cloned().map(|code| code.to_string());
                 if self.operation.is_none() {
                     self.operation = logged::request(kind).map(|(name, _)| name);
                 }

@@ -3,7 +3,6 @@
 use protocol::ids::NodeId;
 use protocol::trace::{MessageId, TraceKind, Verb};
 
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::trip::{Fate, Loss, Trip};
 use crate::playback::{Code, Playback};
 
@@ -50,7 +49,7 @@ fn with_next_response<'a>(trip: &Trip, log: &'a Playback, cursor: usize) -> Opti
 }
 
 fn status(trip: &Trip, log: &Playback) -> (String, bool) {
-    let rejection = trip.result.and_then(|index| rejection_outcome(&log.at(index).kind));
+    let rejection = trip.result.and_then(|index| log.at(index).kind.rejection());
     let (text, has_response) = match (trip.response, trip.fate) {
         (Some((_, Some(Loss::Dropped))), _) => ("response lost", false),
         (None, Fate::Lost(_, Loss::Dropped)) => ("request lost", false),

@@ -1,14 +1,12 @@
 //! What an object's events reveal about a request that this browser did not capture.
 
-use protocol::trace::{Code, GrantedBy, TraceKind, Verb};
+use protocol::trace::{GrantedBy, TraceKind, Verb};
 use serde_json::{Value, json};
-
-use crate::playback::call::operation;
-use crate::playback::rejection::rejection_outcome;
 
 /// The operation that caused the event, and the request fields that the event records.
 pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
     use TraceKind::*;
+    let operation = || kind.facts().operation.cloned();
     let (operation, mut fields) = match kind {
         LeaseGranted { by: GrantedBy::Queue, .. } => return None,
         LeaseGranted { holder, nonce, ttl_ms, by, .. } => (
@@ -48,7 +46,7 @@ pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
         ReadRefused { lease, key, presented, .. } => {
             (Verb::Read, json!({ "lease": lease, "token": presented, "key": key }))
         }
-        _ if let Some(statement) = kind.row_statement() => (operation(kind)?, json!(statement)),
+        _ if let Some(statement) = kind.row_statement() => (operation()?, json!(statement)),
         AccountOpened { balance } => (Verb::Open, json!({ "balance": balance })),
         PreparingRecorded { legs, .. } => (Verb::Run, json!({ "legs": legs })),
         Locked { value, ttl_ms, .. } => (Verb::Lock, json!({ "value": value, "ttl_ms": ttl_ms })),
@@ -59,52 +57,21 @@ pub fn request(kind: &TraceKind) -> Option<(Verb, Value)> {
         EffectPerformed { draft: Some(draft), .. }
         | EffectReplayed { draft: Some(draft), .. }
         | DraftRetrieved { draft, .. }
-        | EffectRefused { draft: Some(draft), .. } => (operation(kind)?, json!({ "draft": draft })),
+        | EffectRefused { draft: Some(draft), .. } => (operation()?, json!({ "draft": draft })),
         DraftProcessing { draft, settlement } => {
             (Verb::Confirm, json!({ "draft": draft, "settlement": settlement }))
         }
         EffectPerformed { action, amount, idempotency_key: key, .. }
         | EffectReplayed { action, amount, idempotency_key: key, .. }
-        | EffectRefused { action: Some(action), amount, idempotency_key: key, .. } => (
-            operation(kind)?,
-            json!({ "action": action, "amount": amount, "idempotency_key": key }),
-        ),
+        | EffectRefused { action: Some(action), amount, idempotency_key: key, .. } => {
+            (operation()?, json!({ "action": action, "amount": amount, "idempotency_key": key }))
+        }
         DraftCreated { action, amount, .. } => {
             (Verb::Create, json!({ "action": action, "amount": amount }))
         }
         EffectsCounted { action, .. } => (Verb::Count, json!({ "action": action })),
-        _ => (operation(kind)?, json!({})),
+        _ => (operation()?, json!({})),
     };
     fields.as_object_mut()?.retain(|_, value| !value.is_null());
     Some((operation, fields))
-}
-
-/// The `outcome` of the response, if the event determines it.
-pub fn outcome(kind: &TraceKind) -> Option<Code> {
-    use TraceKind::*;
-    Some(match kind {
-        LeaseGranted { by: GrantedBy::Queue, .. } => return None,
-        LeaseGranted { .. } | LeaseRenewed { .. } => Code::Granted,
-        LeaseReleased { .. } | ReleaseRepeated { .. } => Code::Released,
-        WaiterQueued { .. } => Code::Queued,
-        WaiterLeft { .. } => Code::Left,
-        Claimed { .. } => Code::Claimed,
-        WriteApplied { .. } | OperationApplied { .. } | EffectPerformed { .. } => Code::Applied,
-        WriteRepeated { .. } | OperationRepeated { .. } | EffectReplayed { .. } => Code::Duplicate,
-        DraftCreated { .. } => Code::Created,
-        EffectsCounted { .. } => Code::Counted,
-        DraftProcessing { .. } => Code::Processing,
-        DraftRetrieved { .. } => Code::Retrieved,
-        RowSelected { .. } => Code::Selected,
-        RowModified { .. } => Code::Modified,
-        ValueRead { .. } => Code::Value,
-        ShardSealed { .. } => Code::Sealed,
-        ShardOpened { .. } | AccountOpened { .. } => Code::Opened,
-        Locked { .. } => Code::Locked,
-        Unlocked { .. } => Code::Unlocked,
-        ElectionStored { .. } => Code::Stored,
-        ElectionDeleted { .. } => Code::Deleted,
-        OutcomeTold { outcome } => outcome.clone(),
-        _ => rejection_outcome(kind)?.clone(),
-    })
 }

@@ -11,7 +11,6 @@ use script::{ClientCommand, Command, Line, ObjectCommand, Script};
 use super::advice::worst;
 use super::{Outcome, commands, outcome, simulate};
 use crate::kinds::rule_info;
-use crate::playback::rejection::{is_stopped, rejection_outcome};
 use crate::playback::verdict::{Damage, transaction_of};
 use crate::playback::{Code, Playback, Tone};
 use crate::wording::capitalize;
@@ -252,7 +251,7 @@ impl Baseline {
                     || transaction_of(self.log.at(finding.violated_at)) == transaction_of(event)
             });
         }
-        let code = rejection_outcome(&event.kind);
+        let code = event.kind.rejection();
         // A sequence check holds back the request that came too early, and its client resends it.
         if code == Some(&Code::Gap) {
             return !violations.any(|finding| {
@@ -273,7 +272,7 @@ impl Baseline {
     /// Turns off the rule behind the last step's last rejection, if that lets the request through.
     pub(super) fn reverse(&self) -> Option<(String, Replay)> {
         let step = self.log.steps().last().map_or(0, |span| span.start)..self.log.len();
-        let event = self.log.slice(step).rfind(|event| is_stopped(&event.kind))?;
+        let event = self.log.slice(step).rfind(|event| event.kind.is_stopped())?;
         let (kind, decided_by) = (event.node.object_kind()?, event.decided_by.as_ref()?);
         let (rule, _) =
             rules(kind, Preset::Repaired).into_iter().find(|(rule, _)| *rule == decided_by.rule)?;
@@ -316,7 +315,7 @@ fn is_from_former_holder(log: &Playback, index: usize) -> bool {
 }
 
 fn n_stopped(log: &Playback) -> usize {
-    log.events().filter(|event| is_stopped(&event.kind)).count()
+    log.events().filter(|event| event.kind.is_stopped()).count()
 }
 
 /// Identifies a rejected request across runs: a client's by its ID, and a PREPARE by its transaction.
@@ -324,6 +323,6 @@ fn rejected_request(event: &TraceEvent) -> Option<(&NodeId, &str)> {
     match &event.kind {
         TraceKind::PrepareRefused { transaction, .. } => Some((&event.node, transaction.as_str())),
         TraceKind::DecisionRefused { .. } | TraceKind::BallotRefused { .. } => None,
-        kind => rejection_outcome(kind).and(Some((&event.node, event.request.as_ref()?.as_str()))),
+        kind => kind.rejection().and(Some((&event.node, event.request.as_ref()?.as_str()))),
     }
 }

@@ -3,12 +3,11 @@
 use std::ops::Range;
 
 use protocol::ids::NodeId;
-use protocol::trace::{TraceEvent, TraceKind, Verb};
+use protocol::trace::{Role, TraceEvent, TraceKind, Verb};
 
 use super::trips::ShownTrip;
 use super::{Arrow, Call, Content, End, Leg, Loss, Part, Row};
 use crate::playback::intervals::Tenure;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::trip::Fate;
 use crate::playback::{Code, Playback, Snapshot, State, Tone};
 
@@ -318,31 +317,18 @@ fn is_news(result: &TraceKind, trip: &ShownTrip<'_>) -> bool {
         ElectionStored { version, since, .. } => version == since,
         // A lesson holds a vote where voting is its subject.
         VoteReceived { .. } | VoteIgnored { .. } => trip.number.is_some(),
-        ValueRead { .. }
-        | RowSelected { .. }
-        | DraftRetrieved { .. }
-        | EffectsCounted { .. }
-        | LeaseRenewed { .. }
+        LeaseRenewed { .. }
         | InquiryAnswered { .. }
         | AckReceived { .. }
         | Unlocked { .. }
         | AccountOpened { .. } => false,
-        _ => true,
+        _ => result.facts().role != Role::Read,
     }
 }
 
 /// Whether an object rejected a request, or recognized it as a duplicate.
 pub(super) fn needs_own_response(kind: &TraceKind) -> bool {
-    use TraceKind::*;
-    rejection_outcome(kind).is_some()
-        || matches!(
-            kind,
-            WriteRepeated { .. }
-                | OperationRepeated { .. }
-                | EffectReplayed { .. }
-                | RequestRepeated { .. }
-                | ReleaseRepeated { .. }
-        )
+    matches!(kind.facts().role, Role::Rejection | Role::Duplicate | Role::Repeat)
 }
 
 fn is_grant(event: &TraceEvent) -> bool {

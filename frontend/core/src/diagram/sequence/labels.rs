@@ -10,7 +10,6 @@ use super::arrows::needs_own_response;
 use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Row};
 use crate::kinds::{self, Place};
 use crate::playback::call::infer_request;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Snapshot, State};
 use crate::wording::{
     decision_name, dollars, message_name, round_span, short_token, signed_dollars, token_label,
@@ -241,7 +240,7 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
 fn response(Arrow { call, legs, .. }: &Arrow<'_>, took_ms: Option<u64>, names: &Names) -> String {
     let rejection = legs[0].result.filter(|result| needs_own_response(&result.kind));
     let label = match (legs[0].end, rejection, call.response.map(|response| &response.kind)) {
-        (End::Lost(Loss::Dropped), Some(it), _) if rejection_outcome(&it.kind).is_some() => {
+        (End::Lost(Loss::Dropped), Some(it), _) if it.kind.rejection().is_some() => {
             "rejection is lost".to_owned()
         }
         (End::Lost(Loss::Dropped), ..) => "response is lost".to_owned(),

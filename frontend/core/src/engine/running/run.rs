@@ -22,7 +22,6 @@ use crate::playback::Names;
 use crate::playback::Playback;
 use crate::playback::cause::Cause;
 use crate::playback::explanation::write;
-use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::Verdict;
 
 /// A system in a live or simulated lab. After an error, the lab's state is unknown.
@@ -116,7 +115,7 @@ impl<D: Driver + 'static> Run<D> {
     /// See [`Effect::cause`].
     fn cause(&self, verdict: &Verdict<'_>) -> Option<String> {
         let (log, mut events) = (&self.log, verdict.events.clone());
-        let cause = match events.rfind(|index| is_stopped(&log.at(*index).kind)) {
+        let cause = match events.rfind(|index| log.at(*index).kind.is_stopped()) {
             Some(index) => Cause::of_event(log, index, 0),
             // A guess splits a transfer before its decision shows that.
             None if self.system.record.design == Design::Transfers => {

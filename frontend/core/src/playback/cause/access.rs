@@ -28,18 +28,14 @@ impl<'a> Subject<'a> {
             }
             RowRejected { filter: Some(filter), .. } => Self::Value(&filter.column),
             RowSelected { .. } | RowModified { .. } | RowRejected { .. } => Self::Row,
-            ValueRead { key, .. } | WriteRefused { key, .. } | WriteRepeated { key, .. } => {
-                Self::Value(key)
-            }
             EffectReplayed { draft: Some(draft), .. }
             | EffectRefused { draft: Some(draft), .. }
             | DraftProcessing { draft, .. }
             | DraftRetrieved { draft, .. } => Self::Draft(*draft),
-            EffectsCounted { action, .. } | EffectReplayed { action, .. } => Self::Value(action),
             PrepareRefused { transaction, .. } | DecisionRefused { transaction, .. } => {
                 Self::Hold(transaction)
             }
-            _ => return None,
+            _ => Self::Value(event.facts().key.filter(|_| !event.is_update())?),
         })
     }
 
@@ -78,9 +74,7 @@ pub(super) fn changed_hold(event: &TraceKind) -> Option<&Name> {
 /// The keys, columns or action that an update names.
 pub(super) fn written(event: &TraceKind) -> Vec<Label> {
     match event {
-        WriteApplied { key, .. }
-        | OperationApplied { key, .. }
-        | EffectPerformed { action: key, .. } => vec![key.clone()],
+        _ if let Some(key) = event.facts().key.filter(|_| event.is_update()) => vec![key.clone()],
         RowModified { before: Some(before), after: None, .. } => before.keys().cloned().collect(),
         _ => event.stored_columns().unwrap_or_default().into_keys().collect(),
     }

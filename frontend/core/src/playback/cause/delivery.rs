@@ -5,7 +5,6 @@ use protocol::trace::{TraceEvent, TraceKind};
 use super::walk::Walk;
 use super::{LinkKind, Mishap, sender};
 use crate::playback::Code;
-use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::transaction_of;
 
 impl Walk<'_> {
@@ -21,7 +20,7 @@ impl Walk<'_> {
             let event = log.at(index);
             let is_copy =
                 |other: &usize| *other != index && log.at(*other).request == event.request;
-            if updates.iter().any(is_copy) || is_stopped(&event.kind) {
+            if updates.iter().any(is_copy) || event.kind.is_stopped() {
                 self.faults_of(index, &[Mishap::Duplicated]);
             }
             let expiry = self.key_expiry(index);
@@ -84,7 +83,7 @@ impl Walk<'_> {
         let is_another = |other: &TraceEvent| {
             (&other.node, sender(other)) == (&old.node, sender(old))
                 && other.request != old.request
-                && (other.kind.is_update() || is_stopped(&other.kind))
+                && (other.kind.is_update() || other.kind.is_stopped())
         };
         let verb = |index| self.log.trip(index).map(|trip| &trip.message.operation);
         let mut later = self.log.slice(first..second + 1);

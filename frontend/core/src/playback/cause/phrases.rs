@@ -9,7 +9,6 @@ use protocol::trace::field::record_field;
 use protocol::trace::{Basis, Verb};
 
 use super::sender;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Playback};
 use crate::wording::{dollars, key_or_draft, list, literal, message_name, signed_dollars};
 
@@ -126,7 +125,7 @@ impl<'a> Voice<'a> {
             PrepareRefused { reason, .. } if self.basis(index).is_some() => {
                 return (object, format!("voted no{place} (`{reason}`)"));
             }
-            kind if rejection_outcome(kind).is_some() => {
+            kind if kind.rejection().is_some() => {
                 return (self.request(index), format!("was rejected{}", self.reason(index)));
             }
             ValueRead { key, value, .. } => match self

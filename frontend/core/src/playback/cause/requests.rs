@@ -8,7 +8,6 @@ use protocol::trace::{Basis, Dependency, JobState, JobTurn, TraceKind, Verb};
 
 use super::access::{Subject, changed_hold, written};
 use crate::playback::Playback;
-use crate::playback::rejection::rejection_outcome;
 
 /// How far back a walk looks, so that it stays quick in a long log.
 const EVENTS_MAX: usize = 2_000;
@@ -99,7 +98,7 @@ impl Request<'_> {
 
     /// Whether its client has learned that it succeeded.
     pub(super) fn has_succeeded(&self, log: &Playback) -> bool {
-        let is_rejection = |at: &usize| rejection_outcome(&log.at(*at).kind).is_some();
+        let is_rejection = |at: &usize| log.at(*at).kind.rejection().is_some();
         self.is_answered && !self.results.first().is_some_and(is_rejection)
     }
 

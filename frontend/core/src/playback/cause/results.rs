@@ -8,7 +8,6 @@ use super::requests::{Input, Request, Skip, next_step};
 use super::walk::{Use, Walk, has_skip};
 use super::{FlawKind, Link, LinkKind};
 use crate::playback::is_storage_loss;
-use crate::playback::rejection::is_stopped;
 
 /// How many of the latest writes to a rule's values a walk starts from.
 const CHANGES_MAX: usize = 5;
@@ -67,7 +66,7 @@ impl<'a> Walk<'a> {
         self.polls();
         let is_undone = |it: &&Request<'_>| {
             it.is_update()
-                && it.results.first().is_some_and(|at| is_stopped(&log.at(*at).kind))
+                && it.results.first().is_some_and(|at| log.at(*at).kind.is_stopped())
                 && !requests
                     .later(it.client, it.sent)
                     .any(|later| later.is_like(it) && later.has_succeeded(log))

@@ -8,7 +8,6 @@ use protocol::ids::{FencingToken, NodeId};
 use protocol::trace::{TraceEvent, TraceKind, Verb};
 
 use super::finding::{Damage, Finding, transaction_of};
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Playback};
 
 impl Playback {
@@ -45,7 +44,7 @@ impl Playback {
         // The row of the majority's acceptance has this event.
         let learned = last(|event| matches!(event.kind, TraceKind::OutcomeLearned { .. }));
         // A participant that rejects a message for a decided transaction refers to that decision.
-        let decisions = last(|event| rejection_outcome(&event.kind).is_some())
+        let decisions = last(|event| event.kind.rejection().is_some())
             .map(|index| outcomes(self, start..index, self.at(index)));
         let tokens = last(|event| fenced_by(event).is_some()).and_then(|index| tokens(self, index));
         learned.into_iter().chain(decisions.into_iter().chain(tokens).flatten()).collect()

@@ -10,7 +10,6 @@ use crate::playback::cause::{Cause, rival};
 use crate::playback::explanation::safeguard::newer_access;
 use crate::playback::history::History;
 use crate::playback::intervals::IntervalKind;
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::fenced_by;
 use crate::wording::{capitalize, dollars, literal};
 
@@ -27,7 +26,7 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
             .any(|later| matches!(later.kind, MajorityGained { .. } | MajorityMissed { .. })),
         // The proposer just retries with a higher ballot.
         BallotRefused { .. } => false,
-        kind => rejection_outcome(kind).is_some(),
+        kind => kind.rejection().is_some(),
     })?;
     // The transcript's sentence gives the state that the object checked.
     let answer = check(history, index).unwrap_or_else(|| {

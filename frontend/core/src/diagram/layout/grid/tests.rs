@@ -14,7 +14,6 @@ use crate::diagram::sequence::{End, Leg};
 use crate::kinds::{self, card::Moment};
 use crate::playback::Tone;
 use crate::playback::intervals::IntervalKind;
-use crate::playback::rejection::rejection_outcome;
 use crate::testing::test_logs::{
     all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers,
 };
@@ -78,8 +77,7 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
     for index in start..snapshot.cursor {
         let kind = &log.at(index).kind;
         let is_hidden = snapshot.emphasis.hides_timers && kind.tag() == "clock_set";
-        let matters =
-            DRAWN.split(' ').any(|tag| tag == kind.tag()) || rejection_outcome(kind).is_some();
+        let matters = DRAWN.split(' ').any(|tag| tag == kind.tag()) || kind.rejection().is_some();
         assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
     }
     check_senders(log, &rows, place);
