@@ -11,6 +11,8 @@ const KINDS = {
   acceptors: "acceptor",
   apiservers: "apiserver",
   providers: "provider",
+  databases: "database",
+  caches: "cache",
 };
 const OPERATION = new RegExp(`^/api/labs/[^/]+/(${Object.keys(KINDS).join("|")})/([^/]+)/([^/]+)$`);
 const LEASES =

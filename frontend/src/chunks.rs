@@ -13,6 +13,7 @@
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
 //! | `compiler` | the TypeScript compiler, for pages that take a user's model; a repair's editor |
+//! | `sql` | the parser for SQL, for a model with a database |
 //!
 //! Prefer one of these to a new chunk, which splits the shared files further. They then compress worse,
 //! which costs every page about 25 kB.

@@ -39,6 +39,7 @@ pub async fn judge(log: String) -> Result<String, JsError> {
 #[wasm_bindgen(js_name = searchRequests)]
 pub async fn search_requests(path: String, text: String) -> Result<String, JsError> {
     crate::compiler::load().await;
+    crate::compiler::load_for(&text).await;
     load!(tools, requests => fn(&str, &str) -> Result<String, JsError>).await?(&path, &text)
 }
 

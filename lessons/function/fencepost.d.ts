@@ -78,6 +78,33 @@ declare module "fencepost" {
     readonly inDoubt: number;
   }
 
+  /** What `${…}` can pass to a statement. A timestamp is one that a statement has returned. */
+  export type Parameter = string | number | boolean | null | Date;
+
+  /** A `bigint`, such as a count, is a number here. */
+  export interface Rows extends ReadonlyArray<Record<string, any>> {
+    readonly count: number;
+  }
+
+  /** Runs one statement in its transaction. */
+  export type Transaction = (strings: TemplateStringsArray, ...values: Parameter[]) => Promise<Rows>;
+
+  /** What a rule can read of a database. */
+  export interface Queries {
+    /** The one value that a `SELECT` finds among the committed rows, or `null` if it finds no row. */
+    value(query: TemplateStringsArray): any;
+  }
+
+  export type SetFlag = "EX" | "PX" | "NX" | number;
+
+  /** What a rule can read of a cache. */
+  export interface Keys {
+    /** A key's value, or `null` if it is missing. */
+    value(key: string): string | null;
+    /** Whether a key exists, and will expire. */
+    hasTtl(key: string): boolean;
+  }
+
   export interface RuleOptions {
     /** The rule applies only while this is true. */
     when?: () => boolean;
@@ -85,8 +112,8 @@ declare module "fencepost" {
     atEnd?: boolean;
   }
 
-  /** A model that names none gets pause, lost-message, crash, key-expiry, slow-payment. */
-  export type Fault = "pause" | "lost-message" | "crash" | "key-expiry" | "slow-payment" | "lost-lock" | "duplicate" | "outage";
+  /** A model that names none gets pause, lost-message, crash, key-expiry, slow-payment, eviction. */
+  export type Fault = "pause" | "lost-message" | "crash" | "key-expiry" | "slow-payment" | "lost-lock" | "duplicate" | "outage" | "eviction";
 
   export interface Lease {
     /** Waits for the lease, and returns its fencing token. */
@@ -181,6 +208,34 @@ declare module "fencepost" {
 
   /** A participant in a two-phase commit that your function coordinates. */
   export function account(balance: number): Account & Funds;
+
+  export interface Database {
+    /** Runs one statement, and returns its rows. Their `count` is how many it has found or changed. */
+    (strings: TemplateStringsArray, ...values: Parameter[]): Promise<Rows>;
+    /** Runs `body` in a transaction, which commits if `body` returns, and rolls back if it throws. */
+    begin<Result>(body: (tx: Transaction) => Result): Promise<Awaited<Result>>;
+  }
+
+  /** PostgreSQL at `READ COMMITTED`, through the calls of Postgres.js. */
+  export function database(tables: string): Database & Queries;
+
+  export interface Cache {
+    /** `GET`. Returns `null` if the key is missing. */
+    get(key: string): Promise<string | null>;
+    /** `SET`, with `"EX", seconds` or `"PX", ms`, and `"NX"`, which returns `null` if the key exists. */
+    set(key: string, value: string | number, ...flags: SetFlag[]): Promise<"OK" | null>;
+    /** `DEL`. Returns 1 if the key existed, and otherwise 0. */
+    del(key: string): Promise<number>;
+    /** `INCR`. A missing key counts as 0, and gets no TTL. */
+    incr(key: string): Promise<number>;
+    /** `EXPIRE`. Returns 0 if the key is missing or, with `"NX"`, already has a TTL. */
+    expire(key: string, seconds: number, flag?: "NX"): Promise<number>;
+    /** Like `del`, but only if the key has this value. In Redis, that takes a Lua script. */
+    delIfEqual(key: string, value: string | number): Promise<number>;
+  }
+
+  /** Redis, through the calls of ioredis. Its keys can expire or be evicted. */
+  export function cache(values?: Record<string, string | number>): Cache & Keys;
 
   /** Declares clients. After an uncaught error or a crash, each runs again, unless `retry` is false. */
   export function clients(functions: Record<string, () => unknown>, options?: { retry?: boolean }): void;

@@ -33,10 +33,11 @@ macro_rules! examples {
 }
 
 /// In menu order. The sandbox opens on the first.
-pub const MODELS: [Example; 6] = examples!(
+pub const MODELS: [Example; 7] = examples!(
     "job-ran-twice",
     "oversold",
     "lost-webhook",
+    "redelivered",
     "stale-cache",
     "stale-leader",
     "stuck-flag"

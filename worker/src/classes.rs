@@ -116,6 +116,18 @@ object!(
     protocol::provider::Provider
 );
 
+object!(
+    /// Plays PostgreSQL, for a model.
+    Database,
+    protocol::database::Database
+);
+
+object!(
+    /// Plays Redis, for a model. `Cache` is the name of a global.
+    KeyValueCache,
+    protocol::cache::Cache
+);
+
 /// The event log and registry of one isolated set of objects.
 #[durable_object]
 pub struct Lab {

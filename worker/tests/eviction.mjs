@@ -5,6 +5,8 @@ export const CLASSES = {
   acceptor: "Acceptor",
   account: "Account",
   apiserver: "ApiServer",
+  cache: "KeyValueCache",
+  database: "Database",
   lease: "LeaseAuthority",
   provider: "Provider",
   resource: "FencedResource",

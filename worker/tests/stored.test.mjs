@@ -96,6 +96,16 @@ for (const format of formats) {
         await lab.control("provider/stripe", "time", { at_ms: 1_600_000 });
         assert.equal((await lab.ask("providers/stripe/retrieve", { draft: 2 })).status, "succeeded");
       }
+      if (Number(format.slice("format-".length)) >= 17) {
+        const insert = (n) => ({ table: "t", action: { insert: { rows: [[["n", { literal: n }]]] } } });
+        const execute = (n) => lab.ask("databases/sql/execute", { client: "B", statement: insert(n) });
+        assert.deepEqual(await execute(2), { outcome: "waiting", blocker: "A" });
+        assert.equal((await lab.ask("databases/sql/commit", { client: "A", transaction: 1 })).outcome, "applied");
+        for (const n of [2, 1]) assert.equal((await execute(n)).error.code, "23505");
+        assert.equal((await lab.ask("caches/redis/incr", { key: "hits" })).value, "8");
+        await lab.control("cache/redis", "time", { at_ms: 1_060_000 });
+        assert.equal((await lab.ask("caches/redis/get", { key: "hits" })).value, null);
+      }
       assert.deepEqual(await lab.ask("resources/ledger/select", {}), { outcome: "selected", columns: null });
       const { rules, clock_offset_ms } = await lab.inspect("leases/published");
       assert.deepEqual([rules.fifo_queue, rules.keep_token, clock_offset_ms], [false, true, -5_000]);

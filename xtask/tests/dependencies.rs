@@ -65,7 +65,7 @@ fn check(package: &str, allowed: &[&[&str]]) {
 
 #[test]
 fn protocol_depends_only_on_serde_and_strum() {
-    check("protocol", &[&["protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
+    check("protocol", &[&["protocol", "sql"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 /// Like [`check`], for a crate that may also have whatever `base` depends on.
@@ -82,7 +82,7 @@ fn the_model_checker_adds_no_dependencies_to_script() {
 
 #[test]
 fn room_adds_no_dependencies_to_protocol() {
-    check("room", &[&["room", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
+    check("room", &[&["room", "protocol", "sql"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 #[test]
@@ -99,15 +99,24 @@ fn script_adds_only_tables_to_protocol_and_function() {
 fn the_compiler_adds_only_a_parser_and_strsim() {
     let found = tree(&["--package=function", "--depth=1", "--edges=normal"], "{p}");
     let is_allowed = |name: &str| {
-        name.starts_with("oxc_") || ["function", "serde", "strum", "strsim"].contains(&name)
+        name.starts_with("oxc_") || ["function", "serde", "sql", "strum", "strsim"].contains(&name)
     };
     assert!(found.iter().all(|line| line.split(' ').next().is_some_and(is_allowed)), "{found:?}");
 }
 
 #[test]
+fn sql_adds_only_a_parser() {
+    check("sql", &[&["sql"], SERDE]);
+    let found = tree(&["--package=sql", "--features=parser", "--edges=normal"], "{p}");
+    let allowed = [&["sql", "sqlparser", "log"], SERDE].concat();
+    let is_allowed = |line: &String| line.split(' ').next().is_some_and(|it| allowed.contains(&it));
+    assert!(found.iter().all(is_allowed), "{found:?}");
+}
+
+#[test]
 fn the_interpreter_needs_no_parser() {
     let found = tree(&["--package=function", "--no-default-features", "--edges=normal"], "{p}");
-    let allowed = [&["function"], SERDE, STRUM].concat();
+    let allowed = [&["function", "sql"], SERDE, STRUM].concat();
     let is_allowed = |line: &String| line.split(' ').next().is_some_and(|it| allowed.contains(&it));
     assert!(found.iter().all(is_allowed), "{found:?}");
 }

@@ -23,6 +23,8 @@ use scenario::Scenario;
 pub mod acceptor;
 pub mod account;
 pub(crate) mod apiserver;
+pub(crate) mod cache;
+pub(crate) mod database;
 pub mod lease;
 pub(crate) mod provider;
 pub mod resource;
@@ -54,6 +56,8 @@ macro_rules! dispatch {
             ObjectKind::Acceptor => acceptor::$($function)::+($($argument),*),
             ObjectKind::Apiserver => apiserver::$($function)::+($($argument),*),
             ObjectKind::Provider => provider::$($function)::+($($argument),*),
+            ObjectKind::Database => database::$($function)::+($($argument),*),
+            ObjectKind::Cache => cache::$($function)::+($($argument),*),
         }
     };
 }

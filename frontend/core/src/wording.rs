@@ -7,6 +7,8 @@ pub use protocol::provider::dollars;
 use protocol::trace::Verb;
 use protocol::transaction::Decision;
 
+pub(crate) mod stores;
+
 /// The role that a kind of object plays in its protocol.
 pub fn role(kind: ObjectKind) -> &'static str {
     match kind {

@@ -141,9 +141,19 @@ fn add_details(schemas: &mut Map<String, Json>) {
         "type": "string",
         "description": "Explains a rejection and the next step. Do not parse it.",
     });
-    for machine in
-        ["Lease", "Fence", "Shard", "Account", "Txn", "Server", "Acceptor", "Apiserver", "Provider"]
-    {
+    for machine in [
+        "Lease",
+        "Fence",
+        "Shard",
+        "Account",
+        "Txn",
+        "Server",
+        "Acceptor",
+        "Apiserver",
+        "Provider",
+        "Database",
+        "Cache",
+    ] {
         let variants = schemas[&format!("{machine}Reply")]["oneOf"].as_array_mut();
         for variant in variants.into_iter().flatten() {
             variant["properties"]["detail"] = detail.clone();

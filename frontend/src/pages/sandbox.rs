@@ -238,7 +238,10 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
     spawn_local(async move {
         let result = match file::open(file).await {
             Ok(OpenedFile::Recording(events)) => return recording.set(Some(events)),
-            Ok(OpenedFile::Script(text)) => Ok(InitialScenario::from_text(text).at_last_step()),
+            Ok(OpenedFile::Script(text)) => {
+                crate::compiler::load_for(&text).await;
+                Ok(InitialScenario::from_text(text).at_last_step())
+            }
             Ok(OpenedFile::Fragment(fragment)) => {
                 InitialScenario::from_fragment(&fragment, Carrier::File).await
             }

@@ -61,6 +61,7 @@ impl Attempt {
         let repair = StoredValue::new(repair);
         let checked = Memo::new(move |_| {
             let (repair, text) = (repair.read_value(), settled.read());
+            crate::compiler::track(&repair.file(&text));
             (*text == *code.read() && *text != repair.editor.starter).then(|| repair.subject(&text))
         });
         let attempt = Self {

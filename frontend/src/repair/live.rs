@@ -1,4 +1,5 @@
-//! A dialog in which a presenter types the fix that the audience calls out. It changes nothing in the room.
+//! A dialog in which a presenter types the fix that the audience calls out, or a learner that for a code
+//! review. It changes nothing in the room or the lesson.
 
 use std::sync::Arc;
 
@@ -30,12 +31,16 @@ pub(crate) fn button(source: Signal<Option<Source>>) -> AnyView {
     let open = RwSignal::new(false);
     let content = move || {
         let source = source.get().filter(|_| open.get())?;
-        Some(lazy_view!(compiler, |source: Source| workbench(source)))
+        let text = if let Source::Scenario(text) = &source { text.clone() } else { String::new() };
+        Some(compiler::before_text(&text, move || {
+            let source = source.clone();
+            lazy_view!(compiler, |source: Source| workbench(source))
+        }))
     };
     Effect::watch(move || source.track(), move |(), _, _| open.set(false), false);
     view! {
         <Show when=move || source.read().is_some()>
-            <button class="button small room-button" type="button" on:click=move |_| open.set(true)>{TITLE}</button>
+            <button class="button small" type="button" on:click=move |_| open.set(true)>{TITLE}</button>
             <Dialog title=TITLE open wide=true>{content}</Dialog>
         </Show>
     }

@@ -30,6 +30,8 @@ pub enum Kind {
     Counter,
     Provider,
     Account,
+    Database,
+    Cache,
 }
 
 /// A request that an object takes.
@@ -191,6 +193,75 @@ const ACCOUNT: &[Call] = &[
     call("abort", &[ID], "boolean", "Cancels the promise for good. Returns false after a commit."),
 ];
 
+const DATABASE: &[Call] = &[
+    call(
+        TEMPLATE,
+        &["strings: TemplateStringsArray", "...values: Parameter[]"],
+        "Rows",
+        "Runs one statement, and returns its rows. Their `count` is how many it has found or changed.",
+    ),
+    call(
+        "begin",
+        &["body: (tx: Transaction) => Result"],
+        "Awaited<Result>",
+        "Runs `body` in a transaction, which commits if `body` returns, and rolls back if it throws.",
+    ),
+];
+
+/// The name of the call that a database is itself: `` sql`…` ``.
+pub const TEMPLATE: &str = "";
+/// The request that begins a transaction, and returns it.
+pub const BEGIN: &str = "BEGIN";
+/// The request that commits a transaction.
+pub const COMMIT: &str = "COMMIT";
+/// The request that rolls a transaction back. It takes the error that has led to it, and returns the
+/// one to throw.
+pub const ROLLBACK: &str = "ROLLBACK";
+const STATEMENT: &[&str] = &["position: number", "values: Parameter[]"];
+
+/// The requests that a database's calls are compiled to. A function can't name them.
+pub(crate) const STATEMENTS: &[Call] = &[
+    call("SELECT", STATEMENT, "Rows", ""),
+    call("INSERT", STATEMENT, "Rows", ""),
+    call("UPDATE", STATEMENT, "Rows", ""),
+    call("DELETE", STATEMENT, "Rows", ""),
+    call(BEGIN, &[], "Transaction", ""),
+    call(COMMIT, &[], "void", ""),
+    call(ROLLBACK, &["error: unknown"], "unknown", ""),
+];
+
+const CACHE_KEY: &str = "key: string";
+const CACHE_VALUE: &str = "value: string | number";
+
+const CACHE: &[Call] = &[
+    call("get", &[CACHE_KEY], "string | null", "`GET`. Returns `null` if the key is missing."),
+    call(
+        "set",
+        &[CACHE_KEY, CACHE_VALUE, "...flags: SetFlag[]"],
+        "\"OK\" | null",
+        "`SET`, with `\"EX\", seconds` or `\"PX\", ms`, and `\"NX\"`, which returns `null` if the key exists.",
+    ),
+    call("del", &[CACHE_KEY], "number", "`DEL`. Returns 1 if the key existed, and otherwise 0."),
+    call("incr", &[CACHE_KEY], "number", "`INCR`. A missing key counts as 0, and gets no TTL."),
+    call(
+        "expire",
+        &[CACHE_KEY, "seconds: number", "flag?: \"NX\""],
+        "number",
+        "`EXPIRE`. Returns 0 if the key is missing or, with `\"NX\"`, already has a TTL.",
+    ),
+    call(
+        "delIfEqual",
+        &[CACHE_KEY, CACHE_VALUE],
+        "number",
+        "Like `del`, but only if the key has this value. In Redis, that takes a Lua script.",
+    ),
+];
+
+/// The method by which a rule reads a database or a cache.
+pub const VALUE: &str = "value";
+/// After a key, it makes the field that a rule reads as `redis.hasTtl(key)`.
+pub const HAS_TTL: &str = ".hasTtl";
+
 impl Kind {
     /// Its calls.
     pub fn calls(self) -> &'static [Call] {
@@ -202,6 +273,8 @@ impl Kind {
             Self::Counter => COUNTER,
             Self::Provider => PROVIDER,
             Self::Account => ACCOUNT,
+            Self::Database => DATABASE,
+            Self::Cache => CACHE,
         }
     }
 
@@ -217,6 +290,10 @@ impl Kind {
             Self::Counter => "Numbers by key, which a request adds to without reading them.",
             Self::Provider => "A third party's API, which takes no fencing tokens.",
             Self::Account => "A participant in a two-phase commit that your function coordinates.",
+            Self::Database => "PostgreSQL at `READ COMMITTED`, through the calls of Postgres.js.",
+            Self::Cache => {
+                "Redis, through the calls of ioredis. Its keys can expire or be evicted."
+            }
         }
     }
 
@@ -227,6 +304,8 @@ impl Kind {
             Self::Resource => &["values: Record<Key, number>", "options?: { fenced?: boolean }"],
             Self::Counter => &["values: Record<Key, number>"],
             Self::Account => &["balance: number"],
+            Self::Database => &["tables: string"],
+            Self::Cache => &["values?: Record<string, string | number>"],
             Self::Lease | Self::LockServer | Self::Provider => &[],
         }
     }
@@ -241,12 +320,17 @@ impl Kind {
             Self::Counter => "a counter",
             Self::Provider => "a provider",
             Self::Account => "an account",
+            Self::Database => "a database",
+            Self::Cache => "a cache",
         }
     }
 
     pub(crate) fn call(self, name: &str) -> Result<&'static Call, String> {
         self.calls().iter().find(|call| call.name == name).ok_or_else(|| {
-            let names = Vec::from_iter(self.calls().iter().map(|call| format!("`{}`", call.name)));
+            let names = Vec::from_iter(self.calls().iter().map(|call| match call.name {
+                TEMPLATE => "a template".to_owned(),
+                name => format!("`{name}`"),
+            }));
             format!("{} has no call `{name}`: use {}", self.noun(), names.join(", "))
         })
     }
@@ -265,8 +349,9 @@ pub(crate) fn check_arity(
     n_arguments: usize,
 ) -> Result<(), String> {
     let names = Vec::from_iter(parameters.iter().filter_map(|it| it.split(':').next()));
-    let n_required = names.iter().filter(|name| !name.ends_with('?')).count();
-    if (n_required..=names.len()).contains(&n_arguments) {
+    let is_rest = |name: &&str| name.starts_with("...");
+    let n_required = names.iter().filter(|name| !name.ends_with('?') && !is_rest(name)).count();
+    if n_arguments >= n_required && (n_arguments <= names.len() || names.iter().any(is_rest)) {
         return Ok(());
     }
     let amount = if n_arguments < n_required { "few" } else { "many" };

@@ -2,13 +2,14 @@
 //!
 //! [`nesting`] rejects input that would overflow the parser's stack. [`top_level`] then finds the file's
 //! names, and compiles its functions through [`statement`], [`expression`] and [`call`], with the
-//! variables in [`scope`]. [`liveness`] finds the variables that a waiting process can forget. Finally,
+//! variables in [`scope`] and the SQL in [`database`]. [`liveness`] finds the variables that a waiting process can forget. Finally,
 //! [`declare`] runs the top level.
 //!
 //! Invariant: a construct that is not in the subset is an error that names an alternative. Compiling
 //! goes on after it, so that one pass reports every such error.
 
 mod call;
+mod database;
 mod declare;
 mod expression;
 mod liveness;
@@ -17,12 +18,15 @@ mod scope;
 mod statement;
 mod top_level;
 
+use std::collections::BTreeMap;
+
 use oxc_allocator::Allocator;
 use oxc_parser::{ParseOptions, Parser};
 use oxc_span::{GetSpan, SourceType};
 
 use crate::program::{Function, Instruction};
-use crate::{Error, FunctionId, Model, Span, Value};
+use crate::{Error, FunctionId, Model, Span, Sql, Value};
+pub use database::SqlParser;
 use scope::Scope;
 use statement::Enclosing;
 
@@ -36,12 +40,20 @@ const ERRORS_MAX: usize = 20;
 /// # Errors
 /// Returns at least one error, in the order of the source.
 pub fn compile(source: &str) -> Result<Model, Vec<Error>> {
+    compile_with(source, Some(SqlParser::new()))
+}
+
+/// Like [`compile()`]. A program that never passes a parser for SQL doesn't link one.
+///
+/// # Errors
+/// Without that parser, it also fails if the model has a database.
+pub fn compile_with(source: &str, sql_parser: Option<SqlParser>) -> Result<Model, Vec<Error>> {
     nesting::check(source).map_err(|error| vec![error])?;
     let allocator = Allocator::default();
     let options = ParseOptions { preserve_parens: false, ..ParseOptions::default() };
     let parser = Parser::new(&allocator, source, SourceType::ts().with_module(true));
     let parsed = parser.with_options(options).parse();
-    let mut compiler = Compiler::default();
+    let mut compiler = Compiler { sql_parser, ..Compiler::default() };
     for diagnostic in parsed.diagnostics.iter() {
         let span = diagnostic.labels.first().map(|label| label.span()).unwrap_or_default();
         let help = diagnostic.help.as_ref().map(|help| format!(": {help}")).unwrap_or_default();
@@ -51,10 +63,11 @@ pub fn compile(source: &str) -> Result<Model, Vec<Error>> {
         true => compiler.top_level(&parsed.program),
         false => Vec::new(),
     };
-    let Compiler { mut functions, mut errors, .. } = compiler;
+    let Compiler { mut functions, mut errors, sql, .. } = compiler;
     if errors.is_empty() {
         functions.iter_mut().for_each(liveness::mark_dead_slots);
-        return declare::run(functions, declarations).map_err(|error| vec![error]);
+        return declare::run(functions, declarations, sql.unwrap_or_default())
+            .map_err(|error| vec![error]);
     }
     errors.sort();
     errors.dedup_by_key(|error| error.span.start);
@@ -68,6 +81,11 @@ struct Compiler<'a> {
     errors: Vec<Error>,
     /// The names of the top level.
     module: Scope<'a>,
+    /// The constants that are string literals, by their positions.
+    strings: BTreeMap<usize, &'a str>,
+    sql_parser: Option<SqlParser>,
+    /// `Some` once the database is declared. It has no tables if that has failed.
+    sql: Option<Sql>,
     /// The function that is being compiled.
     body: Body<'a>,
 }

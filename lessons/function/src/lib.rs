@@ -32,6 +32,7 @@
 pub mod calls;
 #[cfg(feature = "compiler")]
 mod compile;
+mod connection;
 mod error;
 mod formula;
 mod lookahead;
@@ -47,10 +48,11 @@ mod typings;
 mod value;
 
 #[cfg(feature = "compiler")]
-pub use compile::{SOURCE_BYTES_MAX, compile};
+pub use compile::{SOURCE_BYTES_MAX, SqlParser, compile, compile_with};
+pub use connection::Connection;
 pub use error::{Error, Span};
 pub use lookahead::Lookahead;
-pub use model::{Client, Fault, Model, Object, Rule, START_MS};
+pub use model::{Client, Fault, Model, Object, Rule, START_MS, Sql};
 pub use process::{Host, NoHost, Passage, Process, Request, Stop};
 pub use program::{Exit, ExitKind, FunctionId, Program, Site, SiteKind};
 pub use provenance::{Input, Provenance, Reliance, Skip};

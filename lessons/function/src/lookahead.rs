@@ -9,11 +9,11 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::calls::{Kind, OPERATORS, TTL};
+use crate::calls::{BEGIN, Kind, OPERATORS, TTL};
 use crate::formula::{self, Operation};
 use crate::operators::{Binary, Unary};
 use crate::program::Instruction;
-use crate::{FunctionId, Host, Model, Process, Request, Stop, Value};
+use crate::{Connection, FunctionId, Host, Model, Process, Request, Stop, Value};
 
 /// The most states in which one branch is tried, which ends a loop.
 const VISITS_MAX: usize = 24;
@@ -152,7 +152,7 @@ impl<'a> Lookahead<'a> {
                 let responses = self.responses(&request).into_iter();
                 let mut forks =
                     Vec::from_iter(responses.filter_map(|it| with_operand(process, it, false)));
-                process.resume(Err(Value::error("timeout", "")));
+                process.resume(Err(Value::timeout()));
                 forks.push(process.clone());
                 return Some(forks);
             }
@@ -230,7 +230,7 @@ impl<'a> Lookahead<'a> {
     }
 
     /// Notes what a request writes and compares, and returns its possible responses.
-    fn responses(&mut self, Request { object, call, arguments }: &Request) -> Vec<Value> {
+    fn responses(&mut self, Request { object, call, arguments, .. }: &Request) -> Vec<Value> {
         let is_addition = call.name == "add";
         let ttl = call.parameters.iter().position(|it| *it == TTL).and_then(|it| arguments.get(it));
         if let Some(Value::Number(ttl_ms)) = ttl {
@@ -251,6 +251,14 @@ impl<'a> Lookahead<'a> {
                 rest.iter().for_each(|value| self.write(field.clone(), value, is_addition));
                 let read = |value| Value::record([("value", value), ("version", Value::Number(1))]);
                 self.values_of(&field).into_iter().map(read).collect()
+            }
+            (Kind::Database, _) if call.name == BEGIN => {
+                vec![Value::Transaction(*object, Connection::Open(1))]
+            }
+            (Kind::Database, [Value::Number(position), _]) => {
+                let output = &self.model.sql.queries[*position as usize].statement.output;
+                let row = output.iter().flatten().map(|(name, _)| (&**name, Value::Number(1)));
+                vec![Value::Rows(vec![Value::record(row)].into(), 1)]
             }
             (Kind::Account, _) => vec![Value::Boolean(true), Value::Boolean(false)],
             _ if call.returns == "Draft" => vec![Value::record([("status", "succeeded".into())])],

@@ -23,6 +23,39 @@ pub struct Model {
     pub rules: Vec<Rule>,
     /// The kinds of fault that `faults([…])` has named, if the file calls it.
     pub faults: Option<Vec<Fault>>,
+    /// Its SQL, which is empty unless it has a database.
+    #[serde(default, skip_serializing_if = "Sql::is_empty")]
+    pub sql: Sql,
+}
+
+impl Model {
+    /// Whether a function or one of its statements looks at a clock.
+    pub fn has_deadlines(&self) -> bool {
+        self.program.reads_clock() || self.sql.queries.iter().any(|it| it.statement.reads_clock())
+    }
+}
+
+/// All the SQL of a model, after parsing.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sql {
+    /// The tables and their first rows. The schema has a view for each query in a rule.
+    pub setup: sql::Setup,
+    /// The statements of the functions, which a request names by position.
+    pub queries: Vec<sql::Query>,
+    /// The text of each view.
+    pub views: Vec<String>,
+}
+
+impl Sql {
+    fn is_empty(&self) -> bool {
+        self.setup.schema.tables.is_empty()
+    }
+
+    /// The query that a rule reads as the field with this name.
+    pub fn view(&self, name: &str) -> Option<&str> {
+        let position = self.setup.schema.views.iter().position(|view| view.name == name)?;
+        Some(&self.views[position])
+    }
 }
 
 /// A kind of fault that a search injects.
@@ -47,12 +80,20 @@ pub enum Fault {
     Duplicate,
     /// An object is down for a while, so every request to it fails.
     Outage,
+    /// A cache drops a key before its time.
+    Eviction,
 }
 
 impl Fault {
     /// The kinds for a model that names none.
-    pub const USUAL: [Self; 5] =
-        [Self::Pause, Self::LostMessage, Self::Crash, Self::KeyExpiry, Self::SlowPayment];
+    pub const USUAL: [Self; 6] = [
+        Self::Pause,
+        Self::LostMessage,
+        Self::Crash,
+        Self::KeyExpiry,
+        Self::SlowPayment,
+        Self::Eviction,
+    ];
 }
 
 /// The value of `Date.now()` when a run begins, and at a file's top level: 15 January 2027.

@@ -68,6 +68,7 @@ fn argument_reveals(call: &str, position: usize, argument: &Value) -> bool {
     match (call, position, argument) {
         ("confirm" | "retrieve", _, Value::Number(_)) => false,
         ("write" | "insert", 0, Value::Record(_)) | ("write", 1, Value::Number(_)) => false,
+        ("set" | "delIfEqual", 1, Value::String(_)) => false,
         (_, _, Value::Record(options)) => options.iter().any(|(name, value)| match &**name {
             "where" => false,
             "action" => is_id(value),

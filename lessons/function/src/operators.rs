@@ -64,7 +64,8 @@ impl Unary {
             (Self::IsError, operand) => Boolean(matches!(operand, Error(_))),
             (Self::Negate, Number(number)) => Number(-number),
             (Self::Abs, Number(number)) => Number(number.abs()),
-            (Self::Array, operand @ Array(_)) | (Self::Number, operand @ Number(_)) => operand,
+            (Self::Array, operand @ (Array(_) | Rows(..)))
+            | (Self::Number, operand @ Number(_)) => operand,
             (Self::Number, Boolean(is_true)) => Number(is_true.into()),
             (Self::Number, Null) => Number(0),
             (Self::Number, String(text)) => match text.parse() {
@@ -98,11 +99,13 @@ impl Binary {
             (Self::Interpolate, left, right) => {
                 Value::from(&*(left.text()? + &right.text()?)).limited()
             }
-            (Self::Index, Array(items), Number(index)) => {
+            (Self::Index, Array(items) | Rows(items, _), Number(index)) => {
                 let item = usize::try_from(index).ok().and_then(|index| items.get(index));
                 Ok(item.cloned().unwrap_or_default())
             }
-            (Self::Index, Array(_), other) => Err(expected("a number as its index", &other)),
+            (Self::Index, Array(_) | Rows(..), other) => {
+                Err(expected("a number as its index", &other))
+            }
             (Self::Index, other, _) => {
                 Err(expected("an array", &other) + ": write a field as `.name`")
             }
@@ -110,7 +113,7 @@ impl Binary {
                 Arc::make_mut(&mut items).push(item);
                 Array(items).limited()
             }
-            (Self::SpreadItems, Array(mut items), Array(more)) => {
+            (Self::SpreadItems, Array(mut items), Array(more) | Rows(more, _)) => {
                 Arc::make_mut(&mut items).extend(more.iter().cloned());
                 Array(items).limited()
             }
@@ -160,7 +163,11 @@ pub(crate) fn field(value: &Value, name: &str) -> Result<Value, String> {
     let length = |length: usize| Value::integer(length.try_into().ok());
     match (value, name) {
         (Value::Record(fields), _) => Ok(fields.get(name).cloned().unwrap_or_default()),
-        (Value::Array(items), "length") => length(items.len()),
+        (Value::Array(items) | Value::Rows(items, _), "length") => length(items.len()),
+        (Value::Rows(_, count), "count") => length(*count),
+        (Value::Rows(..), _) => Err(format!(
+            "a statement returns an array of rows: read `[0].{name}`, `length` or `count`"
+        )),
         (Value::String(text), "length") => length(text.encode_utf16().count()),
         (Value::Error(error), "code") => {
             Ok(error.code.clone().map(Value::String).unwrap_or_default())
@@ -175,9 +182,13 @@ pub(crate) fn field(value: &Value, name: &str) -> Result<Value, String> {
 }
 
 fn are_identical(left: &Value, right: &Value) -> Result<bool, String> {
-    use Value::{Array, Error, Record};
+    use Value::{Array, Error, Record, Rows, Transaction};
     match (left, right) {
-        (Array(_), Array(_)) | (Record(_), Record(_)) | (Error(_), Error(_)) => Err(format!(
+        (Array(_), Array(_))
+        | (Rows(..), Rows(..))
+        | (Record(_), Record(_))
+        | (Error(_), Error(_))
+        | (Transaction(..), Transaction(..)) => Err(format!(
             "`===` would compare the identity of {}: compare its contents one by one",
             left.noun()
         )),

@@ -8,10 +8,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::calls::Call;
+use crate::calls::{BEGIN, Call, Kind, ROLLBACK, STATEMENTS};
 use crate::operators::{self, expected};
 use crate::program::Instruction;
-use crate::{Error, Exit, ExitKind, FunctionId, Program, Provenance, Span, Value, opaque};
+use crate::{
+    Connection, Error, Exit, ExitKind, FunctionId, Program, Provenance, Span, Value, opaque,
+};
 
 /// The most instructions between two requests.
 const INSTRUCTIONS_MAX: usize = 100_000;
@@ -55,6 +57,8 @@ impl Host for NoHost {}
 pub struct Request {
     /// The object's position in the model.
     pub object: usize,
+    /// The number of the connection, if it is part of a transaction.
+    pub transaction: Option<u32>,
     /// What is called.
     pub call: &'static Call,
     /// The arguments, as many as the code has passed.
@@ -371,7 +375,15 @@ impl Process {
                 let (receiver, arguments) = self.operands(n_arguments + 1).split_at(1);
                 let (object, call) = call_of(&receiver[0], name)?;
                 call.check_arity(*n_arguments)?;
-                let request = Request { object, call, arguments: arguments.to_vec() };
+                let transaction = match receiver[0] {
+                    Value::Transaction(_, Connection::Open(number)) => Some(number),
+                    Value::Transaction(..) => {
+                        self.fail_at_once(call, *n_arguments);
+                        return Ok(None);
+                    }
+                    _ => None,
+                };
+                let request = Request { object, transaction, call, arguments: arguments.to_vec() };
                 (n_arguments + 1, Stop::Request(request))
             }
             Instruction::Sleep => match &self.operands(1)[0] {
@@ -383,6 +395,15 @@ impl Process {
         };
         self.n_operands = Some(n_operands);
         Ok(Some(stop))
+    }
+
+    /// Ends a request on a [lost](Connection::Lost) connection, which is never sent.
+    fn fail_at_once(&mut self, call: &Call, n_arguments: usize) {
+        let mut operands = self.stack.split_off(self.stack.len() - n_arguments - 1);
+        match call.name {
+            ROLLBACK => self.stack.extend(operands.pop()),
+            _ => self.throw(Value::timeout()),
+        }
     }
 
     fn call(&mut self, program: &Program, function: FunctionId, n_arguments: usize) {
@@ -417,8 +438,21 @@ impl Process {
 
 /// The object's position, and its call with this name.
 fn call_of(receiver: &Value, name: &str) -> Result<(usize, &'static Call), String> {
-    match receiver {
-        Value::Object(kind, object) => Ok((*object, kind.call(name)?)),
-        other => Err(format!("`{name}` is a request to an object, but this is {}", other.noun())),
+    let statement = STATEMENTS.iter().find(|call| call.name == name);
+    match (receiver, statement) {
+        (Value::Transaction(_, Connection::Released), _) => {
+            Err("this transaction has ended: use it only inside `sql.begin`".to_owned())
+        }
+        (Value::Transaction(..), _) if name == BEGIN => {
+            Err("a transaction can't begin another: run the statements in the first".to_owned())
+        }
+        (Value::Object(Kind::Database, object) | Value::Transaction(object, _), Some(call)) => {
+            Ok((*object, call))
+        }
+        (other, Some(_)) => Err(expected("a database", other)),
+        (Value::Object(kind, object), _) => Ok((*object, kind.call(name)?)),
+        (other, _) => {
+            Err(format!("`{name}` is a request to an object, but this is {}", other.noun()))
+        }
     }
 }

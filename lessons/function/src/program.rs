@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::calls::ROLLBACK;
 use crate::operators::{Binary, Unary};
 use crate::{Span, Value};
 
@@ -83,6 +84,8 @@ impl Program {
         let mut sites = Vec::new();
         for (instruction, span) in self.instructions() {
             let kind = match instruction {
+                // No function has one in its code.
+                Instruction::Request(name, _) if &**name == ROLLBACK => continue,
                 Instruction::Request(name, _) => SiteKind::Wait(name.clone()),
                 Instruction::Sleep => SiteKind::Wait("sleep".into()),
                 Instruction::Now => SiteKind::Wait("clock".into()),
@@ -116,6 +119,13 @@ impl Program {
     pub fn has_string(&self, text: &str) -> bool {
         self.instructions()
             .any(|(it, _)| matches!(it, Instruction::Push(Value::String(own)) if **own == *text))
+    }
+
+    /// Whether one of the source's literals is this string, or how it begins.
+    pub fn has_start_of(&self, text: &str) -> bool {
+        self.instructions().any(|(it, _)| {
+            matches!(it, Instruction::Push(Value::String(own)) if !own.is_empty() && text.starts_with(&**own))
+        })
     }
 
     /// Whether a function reads a field with this name.

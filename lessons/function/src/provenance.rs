@@ -6,7 +6,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::operators::Binary;
+use crate::operators::{Binary, Unary};
 use crate::program::Instruction;
 use crate::{Process, Program, Span, Value};
 
@@ -131,6 +131,11 @@ impl Provenance {
             Instruction::Duplicate | Instruction::Return | Instruction::Throw => return Some(top),
             Instruction::Field(name) if top.is_response => {
                 return computed(vec![Input { field: Some(name.clone()), ..top.inputs[0] }]);
+            }
+            // A statement's rows count as the response itself, and so does each of them.
+            Instruction::Unary(Unary::Array) => return Some(top),
+            Instruction::Binary(Binary::Index) if self.stack[height - 2].is_response => {
+                return Some(self.stack[height - 2].clone());
             }
             Instruction::Unary(_) | Instruction::Field(_) => return computed(top.inputs),
             Instruction::WithField(_)

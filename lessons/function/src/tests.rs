@@ -287,7 +287,11 @@ fn the_manual_lists_the_calls_of_the_table() {
         rows += "| Call | Effect |\n|---|---|\n";
         for call in kind.calls() {
             let (name, parameters) = (call.name, names(call.parameters));
-            rows += &format!("| `{name}({parameters})` | {} |\n", call.description);
+            let usage = match name {
+                calls::TEMPLATE => "`` sql`…` ``".to_owned(),
+                _ => format!("`{name}({parameters})`"),
+            };
+            rows += &format!("| {usage} | {} |\n", call.description);
         }
     }
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/jobs.md");

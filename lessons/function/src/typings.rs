@@ -85,6 +85,33 @@ const TYPES: &str = r#"  /** What a request throws. Its `code` is `timeout` if t
     readonly inDoubt: number;
   }
 
+  /** What `${…}` can pass to a statement. A timestamp is one that a statement has returned. */
+  export type Parameter = string | number | boolean | null | Date;
+
+  /** A `bigint`, such as a count, is a number here. */
+  export interface Rows extends ReadonlyArray<Record<string, any>> {
+    readonly count: number;
+  }
+
+  /** Runs one statement in its transaction. */
+  export type Transaction = (strings: TemplateStringsArray, ...values: Parameter[]) => Promise<Rows>;
+
+  /** What a rule can read of a database. */
+  export interface Queries {
+    /** The one value that a `SELECT` finds among the committed rows, or `null` if it finds no row. */
+    value(query: TemplateStringsArray): any;
+  }
+
+  export type SetFlag = "EX" | "PX" | "NX" | number;
+
+  /** What a rule can read of a cache. */
+  export interface Keys {
+    /** A key's value, or `null` if it is missing. */
+    value(key: string): string | null;
+    /** Whether a key exists, and will expire. */
+    hasTtl(key: string): boolean;
+  }
+
   export interface RuleOptions {
     /** The rule applies only while this is true. */
     when?: () => boolean;
@@ -140,14 +167,17 @@ fn object(kind: Kind) -> String {
         }
         Kind::Provider => (format!("{kind:?}"), "", " & Totals"),
         Kind::Account => (format!("{kind:?}"), "", " & Funds"),
+        Kind::Database => (format!("{kind:?}"), "", " & Queries"),
+        Kind::Cache => (format!("{kind:?}"), "", " & Keys"),
         Kind::Lease | Kind::LockServer => (format!("{kind:?}"), "", ""),
     };
     let mut text = format!("\n  export interface {interface} {{\n");
     for Call { name, parameters, returns, description } in kind.calls() {
         let parameters = parameters.join(", ");
+        let generics = if returns.contains("Result") { "<Result>" } else { "" };
         _ = writeln!(
             text,
-            "    /** {description} */\n    {name}({parameters}): Promise<{returns}>;"
+            "    /** {description} */\n    {name}{generics}({parameters}): Promise<{returns}>;"
         );
     }
     let (description, parameters) = (kind.description(), kind.parameters().join(", "));

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::FunctionId;
 use crate::calls::Kind;
 use crate::formula::Formula;
+use crate::{Connection, FunctionId};
 
 /// JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub(crate) const INTEGER_MAX: i64 = (1 << 53) - 1;
@@ -52,12 +52,16 @@ pub enum Value {
     String(Arc<str>),
     /// An array.
     Array(Arc<Vec<Self>>),
+    /// A statement's result: an array of rows, which also has a `count`.
+    Rows(Arc<Vec<Self>>, usize),
     /// A plain object.
     Record(Arc<BTreeMap<Arc<str>, Self>>),
     /// An instance of `Error`.
     Error(Arc<Thrown>),
     /// The model's object of this kind, at this position.
     Object(Kind, usize),
+    /// The argument of `sql.begin`'s function, with the position of its database.
+    Transaction(usize, Connection),
     /// A function. Only a declaration of clients or of a rule can hold one.
     Function(FunctionId),
     /// A number that depends on a later look at the clock. Only a [`Lookahead`](crate::Lookahead) has one.
@@ -78,6 +82,11 @@ impl Value {
     /// The error that a failed request throws.
     pub fn error(code: &str, message: &str) -> Self {
         Self::Error(Arc::new(Thrown { code: Some(code.into()), message: message.into() }))
+    }
+
+    /// The error for a request without a response.
+    pub fn timeout() -> Self {
+        Self::error("timeout", "the request timed out, so its outcome is unknown")
     }
 
     /// A record with these fields.
@@ -107,7 +116,9 @@ impl Value {
 
     fn n_parts(&self) -> usize {
         match self {
-            Self::Array(items) => items.iter().map(|item| 1 + item.n_parts()).sum(),
+            Self::Array(items) | Self::Rows(items, _) => {
+                items.iter().map(|item| 1 + item.n_parts()).sum()
+            }
             Self::Record(fields) => fields.values().map(|field| 1 + field.n_parts()).sum(),
             _ => 0,
         }
@@ -152,10 +163,11 @@ impl Value {
             Self::Boolean(_) => "a boolean",
             Self::Number(_) | Self::Timed(_) => "a number",
             Self::String(_) => "a string",
-            Self::Array(_) => "an array",
+            Self::Array(_) | Self::Rows(..) => "an array",
             Self::Record(_) => "a record",
             Self::Error(_) => "an error",
             Self::Object(kind, _) => kind.noun(),
+            Self::Transaction(..) => "a transaction",
             Self::Function(_) => "a function",
         }
     }

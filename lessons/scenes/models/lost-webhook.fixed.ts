@@ -1,15 +1,20 @@
 // A webhook is recorded, but never handled
-// The credit has an idempotency key, and comes before the record.
-import { clients, counter, row, rule } from "fencepost";
+// One transaction commits the record and the credit together.
+import { clients, database, rule } from "fencepost";
 
-const event = row({ id: "evt_1" }, { exists: false });
-const user = counter({ credits: 0 });
+const sql = database(`
+  CREATE TABLE events (id text PRIMARY KEY);
+  CREATE TABLE users (id text PRIMARY KEY, credits integer);
+  INSERT INTO users VALUES ('ada', 0)`);
 
-async function onWebhook() {
-  if ((await event.find()) !== null) return;
-  await user.add("credits", 100, { key: "evt_1" });
-  await event.insert({ id: "evt_1" });
+async function onWebhook(id: string, user: string) {
+  await sql.begin(async (tx) => {
+    const { count } = await tx`INSERT INTO events VALUES (${id}) ON CONFLICT DO NOTHING`;
+    if (count === 0) return;
+    await tx`UPDATE users SET credits = credits + 100 WHERE id = ${user}`;
+  });
 }
 
-clients({ A: onWebhook, B: onWebhook });
-rule("Credited once", () => user.credits === 100, { atEnd: true });
+const deliver = async () => onWebhook("evt_1", "ada");
+clients({ A: deliver, B: deliver });
+rule("Credited once", () => sql.value`SELECT sum(credits) FROM users` === 100, { atEnd: true });

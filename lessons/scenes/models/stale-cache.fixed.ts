@@ -1,21 +1,32 @@
 // A cache keeps an old price
-// Clearing starts a new generation, and a fill from an older one fails.
-import { clients, row, rule } from "fencepost";
+// The key has the row's version, so no later reader sees a stale fill.
+import { assert, cache, clients, database, row } from "fencepost";
 
-const db = row({ price: 10 });
-const cache = row({ price: 0, generation: "" });
+const sql = database(`
+  CREATE TABLE items (id text PRIMARY KEY, price integer, version integer);
+  INSERT INTO items VALUES ('mug', 10, 1)`);
+const redis = cache();
+const change = row({ isDone: false });
 
-async function getPrice() {
-  const hit = await cache.read();
-  if (hit.price !== 0) return;
-  const { price } = await db.read();
-  await cache.write({ price }, { where: { generation: hit.generation } });
+async function getPrice(id: string) {
+  const [{ version }] = await sql`SELECT version FROM items WHERE id = ${id}`;
+  const key = `price:${id}:${version}`;
+  const hit = await redis.get(key);
+  if (hit !== null) return Number(hit);
+  const [{ price }] = await sql`SELECT price FROM items WHERE id = ${id}`;
+  await redis.set(key, price, "EX", 300);
+  return price;
 }
 
 async function setPrice() {
-  await db.write({ price: 20 });
-  await cache.write({ price: 0, generation: crypto.randomUUID() });
+  await sql`UPDATE items SET price = 20, version = version + 1 WHERE id = 'mug'`;
+  await change.write({ isDone: true });
 }
 
-clients({ Reader: getPrice, Writer: setPrice });
-rule("No stale price", () => cache.price === 0 || cache.price === db.price, { atEnd: true });
+async function browse() {
+  await getPrice("mug");
+  const { isDone } = await change.read();
+  if (isDone) assert((await getPrice("mug")) === 20, "No stale price");
+}
+
+clients({ Reader: browse, Writer: setPrice });

@@ -9,7 +9,9 @@
 //! the request that it guards.
 
 mod arguments;
+mod cache;
 mod code;
+mod database;
 mod deadlines;
 mod invocation;
 mod mishap;
@@ -21,6 +23,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use function::calls::{BEGIN, COMMIT, ROLLBACK};
 use function::opaque::{RANDOM_DIGITS, RANDOM_PREFIX};
 use function::{
     ExitKind, Host, Input, Passage, Process, Provenance, Reliance, START_MS, Span, Stop, Value,
@@ -34,7 +37,7 @@ use crate::client::Outcome;
 use crate::{ClientCommand, Script};
 pub use code::{Code, Gap};
 pub(crate) use code::{Origin, Role};
-pub(crate) use deadlines::{DURATION_MAX_MS, deadlines_ms};
+pub(crate) use deadlines::{DURATION_MAX_MS, deadlines_ms, next_change_ms};
 use invocation::Entry;
 pub use invocation::Invocation;
 pub use mishap::Mishap;
@@ -118,6 +121,16 @@ pub struct Place {
     pub call: &'static str,
     /// That call's code.
     pub(crate) span: Span,
+}
+
+impl Place {
+    /// Its code on one line. The start and the end of a transaction have no code of their own.
+    pub(crate) fn text(&self, source: &str) -> String {
+        match self.call {
+            BEGIN | COMMIT | ROLLBACK => self.call.to_owned(),
+            _ => self.span.text(source),
+        }
+    }
 }
 
 /// What a client's code has done between two steps.
@@ -344,9 +357,10 @@ impl<'a> Interpreter<'a> {
         let result = match (stop, outcome) {
             (Stop::Request(request), Some(outcome)) => {
                 run.settlement = None;
-                let Some(result) = responses::take(self, run, &request, outcome) else {
-                    return Ok(None);
-                };
+                let completion = responses::take(self, run, &request, outcome);
+                let problem = |problem| self.code.at(self.span_of(&process), problem);
+                let Some(result) = completion.map_err(problem)? else { return Ok(None) };
+                database::update_connection(&mut process, &request, outcome);
                 Some(result)
             }
             (Stop::Clock, _) => Some(Ok(clock.now())),

@@ -348,6 +348,10 @@ pub enum Command {
     Message(Label, MessageFault),
     /// `deliver request from A nth=2`: one of A's held requests arrives. The oldest is 1.
     DeliverRequest(Label, u64),
+    /// `drop held request from A nth=2`: one of them is lost.
+    DropHeldRequest(Label, u64),
+    /// `evict redis user:1`: a cache drops a key.
+    Evict(Name, Label),
     /// A control command for an object.
     Object(NodeId, ObjectCommand),
     /// `wait 500ms`.

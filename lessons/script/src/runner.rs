@@ -22,6 +22,7 @@
 pub mod recording;
 mod checks;
 pub mod delivery;
+mod connections;
 mod elector;
 mod ending;
 pub mod experiment;
@@ -436,6 +437,9 @@ impl<D: Driver + 'static> Runner<D> {
                 self.prepare_control(object, &mut control);
                 let driver = Rc::clone(&self.driver);
                 let reply = self.while_polling(driver.control(object, &control)).await?;
+                if matches!(action, ObjectCommand::Restart | ObjectCommand::Heal) {
+                    self.close_connections(None).await?;
+                }
                 return Ok((None, Some(reply), Vec::new()));
             }
             Command::Expect(expectation) => {
@@ -458,6 +462,8 @@ impl<D: Driver + 'static> Runner<D> {
                 self.client_mut(client)?.set_fault(fault);
             }
             Command::DeliverRequest(client, nth) => self.deliver_request(client, *nth).await?,
+            Command::DropHeldRequest(client, nth) => self.drop_held_request(client, *nth).await?,
+            Command::Evict(cache, key) => self.evict(cache, key).await?,
             Command::Wait(ms) => self.wait(*ms).await?,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
             Command::Note(text) => {

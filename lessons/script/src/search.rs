@@ -30,6 +30,7 @@
 
 mod canonical;
 mod clients;
+mod connections;
 mod coverage;
 mod fair_run;
 mod moves;

@@ -56,6 +56,8 @@ pub struct PullRequest {
     pub lines_html: Vec<String>,
     /// For each answer, the index of the line that it is about.
     pub answer_lines: Vec<usize>,
+    /// A model with this code and the author's claim as its rules, in which the learner can fix it.
+    pub model: Option<String>,
 }
 
 impl PullRequest {

@@ -41,7 +41,13 @@ pub(super) fn add(lesson: &mut Lesson, page: &Page) -> Result<(), String> {
     check_listings(&lesson.focus, page)?;
     lesson.focus.iter_mut().for_each(|step| step.hides_epochs = !front_matter.shows_epochs);
     for step in lesson.focus.iter_mut().filter(|step| step.is_review) {
-        let read = page.steps.get(&step.step).map(review::read).transpose();
+        let is_job = |line: &script::Line| matches!(line.command, Command::Job(..));
+        let mut own = script.steps.iter().filter(|it| it.id == step.step);
+        let running =
+            script.code(&step.variant).filter(|_| own.any(|it| it.lines.iter().any(is_job)));
+        let read =
+            |text| review::read(text, running.map(|code| code.source.as_str()), &page.models);
+        let read = page.steps.get(&step.step).map(read).transpose();
         step.pull_request = read.map_err(|problem| format!("{}: @review: {problem}", step.step))?;
     }
     if lesson.focus.iter().any(|step| step.replacement == Some(Replacement::Designs)) {
@@ -111,6 +117,8 @@ fn apply_to(
         ("review", _) => {
             (step.starts_scenario, step.is_review, step.has_stand_ins) = (true, true, true)
         }
+        // The review itself reads it.
+        ("fix", _) if step.is_review => {}
         ("stand-ins", "") => step.has_stand_ins = true,
         ("designs", "") => replace_diagram(step, Replacement::Designs)?,
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,

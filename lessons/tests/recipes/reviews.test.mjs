@@ -9,11 +9,19 @@ import { Redis } from "ioredis";
 
 import { assertSays } from "./harness/advice.mjs";
 import { startRedis } from "./harness/services.mjs";
-import { compile as compileWith, overlap, readLesson, startDatabase, tagged } from "./harness/sql.mjs";
+import {
+  compile as compileWith,
+  overlap,
+  readLesson,
+  startDatabase,
+  tagged,
+  transaction,
+  withoutMarks,
+} from "./harness/sql.mjs";
 
 const PAGE = "course/do-you-need-a-lock/text.md";
 const lesson = readLesson("do-you-need-a-lock");
-const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code.replace(/ \/\/ @\w+$/gm, ""));
+const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => withoutMarks(code));
 const [reportCode, adjustCode, remindCode, stockCode, depositCode, cleanUpCode, ...others] = blocks;
 
 const { postgres, pool } = await startDatabase(`
@@ -24,7 +32,7 @@ const { postgres, pool } = await startDatabase(`
   CREATE TABLE deposits (id text PRIMARY KEY)`);
 const sql = tagged(pool);
 
-const compile = (code, globals) => compileWith(code, { sql, ...globals });
+const compile = (code, globals) => compileWith(code, { sql, TTL: 30_000, ...globals });
 
 /** A lock whose previous grant has always expired. */
 function expiringLock() {
@@ -40,6 +48,12 @@ function pausedAfterFirstStatement(meanwhile) {
     await (paused ??= meanwhile());
     return rows;
   };
+}
+
+/** Review 2's function, whose caller passes what it computes from the row. */
+function adjusting(globals) {
+  const code = adjustCode.replace("compute(row.balance, n)", "await n(row)");
+  return compile(code, globals);
 }
 
 const balance = async (id) => (await sql`SELECT balance FROM accounts WHERE id = ${id}`)[0].balance;
@@ -62,7 +76,7 @@ test("review 1: a second build starts a minute into the first, unless the TTL ou
   async function countBuilds(code) {
     await sql`UPDATE locks SET until = '-infinity'`;
     let nBuilds = 0;
-    const buildReport = compile(code, { report: { build } });
+    const buildReport = compile(code, { build });
     async function build() {
       if (++nBuilds > 1) return;
       await buildReport();
@@ -81,7 +95,7 @@ test("review 1: of two overlapping calls, one gets the lock", async (t) => {
   assertSays(PAGE, "One node wins, but its lock expires long before it finishes.");
   await sql`INSERT INTO locks VALUES ('report') ON CONFLICT (name) DO UPDATE SET until = '-infinity'`;
   const build = t.mock.fn();
-  const buildReport = (db) => compile(reportCode, { sql: tagged(db), report: { build } })();
+  const buildReport = (db) => compile(reportCode, { sql: tagged(db), build })();
   await overlap(pool, buildReport, buildReport);
   assert.equal(build.mock.callCount(), 1);
 });
@@ -89,7 +103,7 @@ test("review 1: of two overlapping calls, one gets the lock", async (t) => {
 test("review 1: a long TTL stalls the job after a healthy run too, unless the lock is released", async () => {
   assertSays(PAGE, "Keep renewing the lock, or make its TTL outlast the build and release it afterward.");
   let nBuilds = 0;
-  const buildReport = compile(reportCode.replace("30 seconds", "15 minutes"), { report: { build: () => nBuilds++ } });
+  const buildReport = compile(reportCode.replace("30 seconds", "15 minutes"), { build: () => nBuilds++ });
   const release = () => sql`INSERT INTO locks VALUES ('report') ON CONFLICT (name) DO UPDATE SET until = '-infinity'`;
   await release();
   await buildReport();
@@ -104,17 +118,17 @@ test("review 1: a long TTL stalls the job after a healthy run too, unless the lo
 test("review 2: a stale holder is fenced, whether it pauses before or after its claim", async () => {
   assertSays(
     PAGE,
-    "[x] fenced: Approve. It claims as it reads, and the write checks the claim.",
+    "[x] unchanged: Approve. It claims as it reads, and the write checks the claim.",
     "Every writer uses this function, whose lease lives in a second database, a DynamoDB table in one region.",
   );
   await sql`INSERT INTO accounts VALUES ('fenced')`;
-  const adjust = compile(adjustCode, { lock: expiringLock() });
+  const adjust = adjusting({ lock: expiringLock() });
   const stale = await adjust("fenced", async (row) => {
     assert.equal(await adjust("fenced", (newer) => newer.balance + 20), "done");
     return row.balance - 5;
   });
   assert.equal(stale, "fenced");
-  const withOldToken = compile(adjustCode, { lock: { acquire: () => 1 } });
+  const withOldToken = adjusting({ lock: { acquire: () => 1 } });
   assert.equal(await withOldToken("fenced", () => assert.fail("the claim must be rejected")), "fenced");
   assert.equal(await balance("fenced"), 120);
 });
@@ -125,7 +139,7 @@ test("review 2: a stale write is fenced between the new holder's read and write"
     "A can pause in `compute` for as long as it likes, because once B has claimed, A's write matches no row.",
   );
   await sql`INSERT INTO accounts VALUES ('gap')`;
-  const adjust = compile(adjustCode, { lock: expiringLock() });
+  const adjust = adjusting({ lock: expiringLock() });
   const hasRead = Promise.withResolvers();
   let newer;
   const stale = adjust("gap", async (row) => {
@@ -144,7 +158,7 @@ test("review 2: a claim waits for the old holder's uncommitted write, and reads 
   assertSays(PAGE, "This is claiming before you read, in SQL.");
   await sql`INSERT INTO accounts VALUES ('slow')`;
   const lock = expiringLock();
-  const add = (amount) => (db) => compile(adjustCode, { sql: tagged(db), lock })("slow", (row) => row.balance + amount);
+  const add = (amount) => (db) => adjusting({ sql: tagged(db), lock })("slow", (row) => row.balance + amount);
   assert.deepEqual([await overlap(pool, add(-5), add(20)), await balance("slow")], [["done", "done"], 115]);
 });
 
@@ -155,7 +169,7 @@ test("review 2: a counter that repeats a number loses an update", async () => {
     "Their counter can live elsewhere if it never repeats a number, and each holder claims the row.",
   );
   await sql`INSERT INTO accounts VALUES ('repeated')`;
-  const adjust = compile(adjustCode, { lock: { acquire: () => 1 } });
+  const adjust = adjusting({ lock: { acquire: () => 1 } });
   const addDuringPause = async (row) => {
     await adjust("repeated", (newer) => newer.balance + 20);
     return row.balance - 5;
@@ -170,13 +184,14 @@ test("review 3: a holder that pauses after its claim sends a second email", asyn
     "The fence guards the row, but the email service checks no token, so A can claim, pause, and send after B has.",
   );
   await sql`INSERT INTO invoices VALUES ('healthy'), ('paused')`;
-  const sent = [];
-  const globals = { lock: expiringLock(), mailer: { send: (id) => sent.push(id) } };
+  let nSent = 0;
+  const globals = { mutex: expiringLock(), mailer: { call: () => nSent++ } };
   const remind = compile(remindCode, globals);
   await remind("healthy");
   await remind("healthy");
+  assert.equal(nSent, 1);
   await compile(remindCode, { ...globals, sql: pausedAfterFirstStatement(() => remind("paused")) })("paused");
-  assert.deepEqual(sent, ["healthy", "paused", "paused"]);
+  assert.equal(nSent, 3);
 });
 
 test("review 3: setting `sent` in the claim prevents the duplicate, but a crash loses the email", async () => {
@@ -186,14 +201,15 @@ test("review 3: setting `sent` in the claim prevents the duplicate, but a crash 
   );
   await sql`INSERT INTO invoices VALUES ('once'), ('lost')`;
   const code = remindCode.replace("SET token =", "SET sent = true, token =");
-  const sent = [];
-  const globals = { lock: expiringLock(), mailer: { send: (id) => sent.push(id) } };
+  let nSent = 0;
+  const globals = { mutex: expiringLock(), mailer: { call: () => nSent++ } };
   const remind = compile(code, globals);
   await compile(code, { ...globals, sql: pausedAfterFirstStatement(() => remind("once")) })("once");
+  assert.equal(nSent, 1);
   const crashing = pausedAfterFirstStatement(() => Promise.reject(new Error("crashed")));
   await assert.rejects(compile(code, { ...globals, sql: crashing })("lost"), /crashed/);
   await remind("lost");
-  assert.deepEqual(sent, ["once"]);
+  assert.equal(nSent, 1);
 });
 
 test("review 4: a holder whose lock expires loses an update, whichever client writes last", async (t) => {
@@ -202,7 +218,8 @@ test("review 4: a holder whose lock expires loses an update, whichever client wr
   const redis = new Redis(server.path);
   t.after(() => Promise.all([redis.disconnect(), server.crash()]));
   const unlock = `if redis.call("GET", KEYS[1]) == ARGV[1] then redis.call("DEL", KEYS[1]) end`;
-  const globals = { redis, unlockIfMine: (key, value) => redis.eval(unlock, 1, key, value) };
+  redis.defineCommand("delIfEqual", { numberOfKeys: 1, lua: unlock });
+  const globals = { redis };
 
   /** Starts a call, and pauses it after its read. Returns a function that finishes it. */
   async function start(id, n) {
@@ -215,7 +232,7 @@ test("review 4: a holder whose lock expires loses an update, whichever client wr
   for (const [order, expected] of Object.entries({ BA: 105, AB: 120 })) {
     await sql`INSERT INTO stock VALUES (${order})`;
     const A = await start(order, 5);
-    assert.equal(await compile(stockCode, globals)(order, 20), "busy");
+    await assert.rejects(compile(stockCode, globals)(order, 20), /busy/);
     await redis.pexpire(`lock:${order}`, 0);
     const finish = { A, B: await start(order, 20) };
     for (const client of order) await finish[client]();
@@ -232,6 +249,12 @@ test("review 4: overlapping calls of the one statement need no lock", async () =
   assert.equal(await units("atomic"), 125);
 });
 
+/** Review 5's function. A caller that passes its own connection also ends the transaction. */
+function onDeposit(db) {
+  const begin = (work) => (db === pool ? transaction(pool, (tx) => work(tagged(tx))) : work(tagged(db)));
+  return compile(depositCode, { sql: { begin } });
+}
+
 for (const end of ["COMMIT", "ROLLBACK"]) {
   test(`review 5: a deposit is credited once, if its second delivery waits for a ${end} of the first`, async () => {
     assertSays(
@@ -241,12 +264,11 @@ for (const end of ["COMMIT", "ROLLBACK"]) {
       "In PostgreSQL, the primary key makes the second `INSERT` wait for the first, and then do nothing.",
     );
     await sql`INSERT INTO accounts VALUES (${end})`;
-    const deposit = { id: `${end}-1`, account: end, amount: 20 };
-    const deliver = (db, changes) => compile(depositCode, { sql: tagged(db) })({ deposit: { ...deposit, ...changes } });
+    const deliver = (db, id = `${end}-1`) => onDeposit(db)(id, end, 20);
     await overlap(pool, deliver, deliver, { end });
     assert.equal(await balance(end), 120);
     await deliver(pool);
-    await deliver(pool, { id: `${end}-2` });
+    await deliver(pool, `${end}-2`);
     assert.equal(await balance(end), 140);
   });
 }
@@ -254,8 +276,7 @@ for (const end of ["COMMIT", "ROLLBACK"]) {
 test("review 5: using the event's ID as the key credits one deposit twice", async () => {
   assertSays(PAGE, "The key must be the deposit's ID: with the event's ID, each event would be credited.");
   await sql`INSERT INTO accounts VALUES ('by-event')`;
-  const onDeposit = compile(depositCode);
-  for (const id of ["event-4", "event-5"]) await onDeposit({ deposit: { id, account: "by-event", amount: 20 } });
+  for (const id of ["event-4", "event-5"]) await onDeposit(pool)(id, "by-event", 20);
   assert.equal(await balance("by-event"), 140);
 });
 

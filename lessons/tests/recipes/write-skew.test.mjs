@@ -8,18 +8,20 @@ import pg from "pg";
 import { assertSays } from "./harness/advice.mjs";
 import { codeBlocks } from "./harness/files.mjs";
 import { startPgBouncer } from "./harness/pgbouncer.mjs";
-import { compile, overlap, readLesson, startDatabase, tagged, transaction } from "./harness/sql.mjs";
+import { compile, overlap, readLesson, startDatabase, tagged, transaction, withoutMarks } from "./harness/sql.mjs";
 
 const [REVIEW, RECIPE] = ["course/do-you-need-a-lock/text.md", "articles/in-our-system/one-transaction.md"];
 const lesson = readLesson("do-you-need-a-lock");
-const [bookCode] = /^async function book\([^]*?^}/m.exec(lesson);
+const bookCode = withoutMarks(/^async function book\([^]*?^}/m.exec(lesson)[0]);
 const [check, table, insert, advisoryLock, ...untested] = codeBlocks("sql");
 const [exclusion] = /(?<=`)EXCLUDE [^`]+/.exec(lesson);
 
-// The schema `plain` has the same table without the constraint.
+// The schema `plain` has the same table without the constraint. The review's table has whole hours.
 const { postgres, pool } = await startDatabase(`${table}
   CREATE SCHEMA plain; CREATE TABLE plain.bookings (room bigint NOT NULL, during tstzrange NOT NULL, id text);
-  CREATE SCHEMA fixed; CREATE TABLE fixed.bookings (LIKE plain.bookings, ${exclusion})`);
+  CREATE SCHEMA review; CREATE TABLE review.bookings (room integer, starts integer, ends integer);
+  CREATE TABLE review.rooms AS SELECT generate_series(1, 1000) AS id;
+  CREATE SCHEMA fixed; CREATE TABLE fixed.bookings (LIKE review.bookings, ${exclusion})`);
 
 const hours = (from, to) => `[2030-01-01 ${from}:00, 2030-01-01 ${to}:00)`;
 const [EARLY, LATE, ADJACENT] = [hours(9, 11), hours(10, 12), hours(11, 12)];
@@ -43,7 +45,11 @@ async function race(book, { level = "READ COMMITTED", schema = "plain" } = {}) {
 }
 
 const twice = (result) => [result, result];
-const reviewed = (tx, ...booking) => compile(bookCode, { sql: { begin: (work) => work(tagged(tx)) } })(...booking);
+
+function reviewed(tx, room, during) {
+  const hours = during.match(/\d+(?=:00)/g).map(Number);
+  return compile(bookCode, { sql: { begin: (work) => work(tagged(tx)) } })(room, ...hours);
+}
 
 async function checkAndInsert(tx, ...booking) {
   if ((await tx.query(check, booking)).rowCount > 0) return "taken";
@@ -58,27 +64,39 @@ async function underAdvisoryLock(tx, room, during) {
 
 test("this file runs every SQL block of the recipes", () => assert.deepEqual(untested, []));
 
-for (const [name, book] of Object.entries({ "review 7": reviewed, "the page's check": checkAndInsert })) {
+for (const [name, book, schema] of [
+  ["review 7", reviewed, "review"],
+  ["the page's check", checkAndInsert, "plain"],
+]) {
   test(`${name} double-books, also at REPEATABLE READ, and SERIALIZABLE aborts one caller`, async () => {
     assertSays(
       REVIEW,
-      "[x] 12: Reject. It can't lock a row that doesn't exist yet.",
+      "[x] 2: Reject. It can't lock a row that doesn't exist yet.",
       "That keeps each caller's view from changing, so both still see a free room.",
       "`SERIALIZABLE` would abort one of them.",
     );
     assertSays(RECIPE, "This is write skew, and `REPEATABLE READ` doesn't prevent it either.");
-    assert.deepEqual(await race(book), twice("booked,booked"));
-    assert.deepEqual(await race(book, { level: "REPEATABLE READ" }), twice("booked,booked"));
-    for (const result of await race(book, { level: "SERIALIZABLE" })) assert.match(result, /40001/);
+    assert.deepEqual(await race(book, { schema }), twice("booked,booked"));
+    assert.deepEqual(await race(book, { schema, level: "REPEATABLE READ" }), twice("booked,booked"));
+    for (const result of await race(book, { schema, level: "SERIALIZABLE" })) assert.match(result, /40001/);
   });
 }
 
 test("review 7's constraint rejects the second insert", async () => {
   assertSays(
     REVIEW,
-    "Let the table enforce the rule with `EXCLUDE USING gist (room WITH =, during WITH &&)`, and only one insert can succeed.",
+    "Or let the table enforce the rule with `EXCLUDE USING gist (room WITH =, int4range(starts, ends) WITH &&)`, and only one insert can succeed.",
   );
   assert.deepEqual(await race(reviewed, { schema: "fixed" }), twice("booked,23P01"));
+});
+
+test("review 7 books once if it first locks the room's row", async () => {
+  assertSays(REVIEW, "Lock a row that does exist, such as the room's in `rooms`, before the check.");
+  async function underRoomLock(tx, room, during) {
+    await tx.query("SELECT FROM rooms WHERE id = $1 FOR UPDATE", [room]);
+    return reviewed(tx, room, during);
+  }
+  assert.deepEqual(await race(underRoomLock, { schema: "review" }), twice("booked,taken"));
 });
 
 /** The page's procedure: insert, and then look up the key. */

@@ -4,6 +4,8 @@
 //! If several causes are possible, it names them. Programs should use `outcome` instead.
 
 use crate::apiserver::ApiserverReply;
+use crate::cache::CacheReply;
+use crate::database::DatabaseReply;
 use crate::fence::{FenceReply, Store, Write};
 use crate::ids::{Count, FencingToken, Label, Name, TimestampMs};
 use crate::lease::{Acquire, ForceRelease, LeaseReply, Release, Renew};
@@ -66,6 +68,8 @@ pub fn detail(request: &Request, reply: &Reply, responder: &ResponderState<'_>) 
         Reply::Acceptor(_) => None,
         Reply::Apiserver(reply) => apiserver_detail(reply),
         Reply::Provider(reply) => provider_detail(reply),
+        Reply::Database(reply) => database_detail(reply).map(str::to_owned),
+        Reply::Cache(reply) => cache_detail(reply).map(str::to_owned),
     }
 }
 
@@ -449,6 +453,28 @@ fn apiserver_detail(reply: &ApiserverReply) -> Option<String> {
         | ApiserverReply::Missing
         | ApiserverReply::Stored { .. }
         | ApiserverReply::Deleted => return None,
+    })
+}
+
+fn database_detail(reply: &DatabaseReply) -> Option<&'static str> {
+    Some(match reply {
+        DatabaseReply::Waiting { .. } => {
+            "The statement waits for another transaction. Send the same request again to go on."
+        }
+        DatabaseReply::Failed { .. } => {
+            "Nothing happened, and any transaction is aborted. Roll it back, and begin another."
+        }
+        _ => return None,
+    })
+}
+
+fn cache_detail(reply: &CacheReply) -> Option<&'static str> {
+    Some(match reply {
+        CacheReply::Invalid => {
+            "Nothing happened: the value is not an integer. Set it to one first."
+        }
+        CacheReply::Full => "Nothing happened: the cache is full. Delete a key first.",
+        _ => return None,
     })
 }
 

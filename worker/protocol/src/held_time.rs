@@ -1,6 +1,6 @@
 //! Held time: clocks that stand still until a caller advances them.
 //!
-//! A lease, a lock server or a provider holds its clock from its first [`HoldTime`] request. A run
+//! An object that [can](can_hold) holds its clock from its first [`HoldTime`] request. A run
 //! holds its clients' clocks itself. Both log a marker whose `at_ms` is the held time, the run at
 //! the node `lab`. Every other event keeps its real timestamp, and [`HeldClocks`] converts it.
 
@@ -16,7 +16,8 @@ use crate::trace::TraceEvent;
 /// Whether this kind of object can hold its clock. These send no messages, so advancing one of them
 /// never has to wait for another object.
 pub fn can_hold(kind: ObjectKind) -> bool {
-    matches!(kind, ObjectKind::Lease | ObjectKind::Server | ObjectKind::Provider)
+    use ObjectKind::{Cache, Database, Lease, Provider, Server};
+    matches!(kind, Lease | Server | Provider | Database | Cache)
 }
 
 /// Holds an object's clock, or advances a held one.
@@ -43,7 +44,8 @@ impl HoldTime {
         if !can_hold(kind) {
             let kind = kind.as_str();
             return Some(format!(
-                "the kind `{kind}` runs on real time: hold a `lease`, a `server` or a `provider`"
+                "the kind `{kind}` runs on real time: hold a `lease`, a `server`, a `provider`, a \
+                 `database` or a `cache`"
             ));
         }
         (self.at_ms > Self::MAX_MS).then(|| {

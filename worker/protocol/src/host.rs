@@ -278,7 +278,7 @@ impl<M: ObjectType> Host<M> {
                 Effect::Reply(reply) => turn.reply = Some(reply),
                 Effect::Log(kind, decision) => {
                     self.detect_crash_point(&kind, turn);
-                    // A provider has no alarm, so an unrelated request may find a settlement due.
+                    // Without an alarm, an unrelated request may find a settlement or an expiry due.
                     let request = request.filter(|_| !kind.facts().is_spontaneous);
                     self.push(now_ms, request, kind, decision, turn);
                 }
@@ -351,6 +351,9 @@ impl<M: ObjectType> Host<M> {
         self.push(now_ms, None, TraceKind::Restarted { incarnation }, None, turn);
         if let Some(last) = turn.events.last_mut() {
             last.record = Some(M::to_object_record(self.machine.record()));
+        }
+        if let Some(input) = M::restarted() {
+            self.step(now_ms, None, input, turn);
         }
     }
 

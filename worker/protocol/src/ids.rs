@@ -50,11 +50,15 @@ pub enum ObjectKind {
     Apiserver,
     /// A third party's API, such as a payment processor, which takes no fencing tokens.
     Provider,
+    /// A few SQL tables, which behave like PostgreSQL at `READ COMMITTED`.
+    Database,
+    /// Strings by key, which behave like Redis.
+    Cache,
 }
 
 impl ObjectKind {
     /// Every kind, in display order.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 11] = [
         Self::Lease,
         Self::Resource,
         Self::Shard,
@@ -64,6 +68,8 @@ impl ObjectKind {
         Self::Acceptor,
         Self::Apiserver,
         Self::Provider,
+        Self::Database,
+        Self::Cache,
     ];
 
     /// The singular name, used in node IDs and in `/objects/{kind}/…`.
@@ -83,6 +89,8 @@ impl ObjectKind {
             Self::Acceptor => "acceptors",
             Self::Apiserver => "apiservers",
             Self::Provider => "providers",
+            Self::Database => "databases",
+            Self::Cache => "caches",
         }
     }
 
@@ -98,6 +106,8 @@ impl ObjectKind {
             Self::Acceptor => "Acceptor",
             Self::Apiserver => "ApiServer",
             Self::Provider => "Provider",
+            Self::Database => "Database",
+            Self::Cache => "KeyValueCache",
         }
     }
 
@@ -167,7 +177,8 @@ impl TryFrom<String> for NodeId {
         let bad = || BadName {
             given: text.chars().take(80).collect(),
             allowed: "lab, client/NAME, lease/NAME, resource/NAME, shard/NAME, account/NAME, \
-                      transaction/NAME, server/NAME, acceptor/NAME, apiserver/NAME, provider/NAME",
+                      transaction/NAME, server/NAME, acceptor/NAME, apiserver/NAME, provider/NAME, \
+                      database/NAME, cache/NAME",
         };
         if text == "lab" {
             return Ok(Self::Lab);

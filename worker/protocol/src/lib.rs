@@ -11,8 +11,8 @@
 //!    [`Effect`](machine::Effect). [`ids`] has the validated names and numbers, and [`rules`] the
 //!    switches that turn each safety measure on or off.
 //! 2. The protocols, one per kind of object: [`lease`] and [`fence`] first, then [`shard`],
-//!    [`transaction`], [`server`], [`apiserver`] and [`provider`]. [`object`] lists the kinds, with
-//!    the [`Request`](object::Request) and [`Reply`](object::Reply) that they share.
+//!    [`transaction`], [`server`], [`apiserver`], [`provider`], [`database`] and [`cache`]. [`object`]
+//!    lists the kinds, with the [`Request`](object::Request) and [`Reply`](object::Reply) that they share.
 //! 3. [`host`] runs one state machine, with its crashes, clock and messages, and [`control`] injects
 //!    faults into it. The Worker and the simulator, [`sim`], are the two shells around a host.
 //! 4. [`trace`] is the event log. [`invariant`] checks a log, and [`mistake`] and [`trial`] judge a
@@ -29,6 +29,8 @@ pub mod rules;
 pub mod sorted;
 
 pub mod apiserver;
+pub mod cache;
+pub mod database;
 pub mod fence;
 pub mod lease;
 pub mod object;

@@ -155,6 +155,11 @@ pub trait Machine: Sized {
     /// The input for a scheduled alarm.
     fn tick() -> Self::Input;
 
+    /// The input with which it starts after a crash, if its record has anything that must not outlive one.
+    fn restarted() -> Option<Self::Input> {
+        None
+    }
+
     /// The input for a manually fired alarm, which may be early.
     fn forced_tick() -> Self::Input {
         Self::tick()

@@ -9,6 +9,10 @@ use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,
     name_error,
 };
+use crate::cache::{Cache, CacheInput, CacheKey, DeleteKey, ExpireKey, SetKey};
+use crate::database::{
+    Begin, CreateTables, Database, DatabaseInput, Disconnect, EndTransaction, Execute,
+};
 use crate::fence::{Claim, FenceInput, FencedResource, Modify, Read, Select, Write};
 use crate::ids::{FencingToken, Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::lease::{Acquire, ForceRelease, LeaseAuthority, LeaseInput, Leave, Release, Renew};
@@ -251,6 +255,23 @@ objects! {
         RetrieveDraft(RetrieveDraft) = "retrieve" => ProviderInput::Retrieve,
         CountEffects(CountEffects) = "count" => ProviderInput::Count,
     }
+    Database: Database {
+        CreateTables(CreateTables) = "create" => DatabaseInput::Create,
+        Begin(Begin) = "begin" => DatabaseInput::Begin,
+        Query(Execute) = "query" => DatabaseInput::Execute,
+        Execute(Execute) = "execute" => DatabaseInput::Execute,
+        Commit(EndTransaction) = "commit" => DatabaseInput::Commit,
+        Rollback(EndTransaction) = "rollback" => DatabaseInput::Rollback,
+        Disconnect(Disconnect) = "disconnect" => DatabaseInput::Disconnect,
+    }
+    Cache: Cache {
+        GetKey(CacheKey) = "get" => CacheInput::Get,
+        SetKey(SetKey) = "set" => CacheInput::Set,
+        DeleteKey(DeleteKey) = "del" => CacheInput::Delete,
+        IncrementKey(CacheKey) = "incr" => CacheInput::Increment,
+        ExpireKey(ExpireKey) = "expire" => CacheInput::Expire,
+        EvictKey(CacheKey) = "evict" => CacheInput::Evict,
+    }
 }
 
 /// Evaluates an expression for a kind's state machine type: `with_machine!(kind, M => M::tick())`.
@@ -291,6 +312,14 @@ macro_rules! with_machine {
             }
             $crate::ids::ObjectKind::Provider => {
                 type $machine = $crate::provider::Provider;
+                $body
+            }
+            $crate::ids::ObjectKind::Database => {
+                type $machine = $crate::database::Database;
+                $body
+            }
+            $crate::ids::ObjectKind::Cache => {
+                type $machine = $crate::cache::Cache;
                 $body
             }
         }
@@ -392,6 +421,13 @@ impl Request {
                 "`lease` needs `token`: add the fencing token of your grant"
             }
             Self::Modify(modify) => return modify.problem(),
+            Self::CreateTables(create) => return create.schema.problem(),
+            Self::Query(query) if query.statement.is_write() => {
+                "this statement writes: send it to `execute`"
+            }
+            Self::Query(execute) | Self::Execute(execute) => return execute.problem(),
+            Self::SetKey(set) => return set.problem(),
+            Self::ExpireKey(expire) => return expire.problem(),
             _ => return None,
         };
         Some(problem.to_owned())

@@ -6,11 +6,9 @@
 //! Invariant: a draft's effect happens at most once. A call's effect happens at most once per
 //! idempotency key, but only within [`KEY_TTL_MS`] of the key's first use.
 
-use serde::{Deserialize, Serialize};
-
 use crate::ids::{Amount, Label, ObjectKind, Value};
 use crate::machine::{Effect, Effects, Machine};
-use crate::rules::{BadRule, RuleValue, Rules};
+use crate::rules::NoRules;
 use crate::trace::{DecidedBy, TraceKind, Verb, decided};
 
 mod record;
@@ -52,30 +50,6 @@ pub fn effect_text(action: &Label, amount: Option<i64>) -> String {
     amount.map_or(action.to_string(), |amount| format!("{action} {}", dollars(amount)))
 }
 
-/// A provider has no rules.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct ProviderRules {}
-
-impl Rules for ProviderRules {
-    fn published() -> Self {
-        Self {}
-    }
-
-    fn repaired() -> Self {
-        Self {}
-    }
-
-    fn entries(&self) -> Vec<(&'static str, RuleValue)> {
-        Vec::new()
-    }
-
-    fn set(&mut self, rule: &str, _: &RuleValue) -> Result<(), BadRule> {
-        let allowed = "another object, because a provider has no rules".to_owned();
-        Err(BadRule { rule: rule.to_owned(), allowed })
-    }
-}
-
 /// The provider's state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Provider {
@@ -84,7 +58,7 @@ pub struct Provider {
 
 impl Machine for Provider {
     type Record = ProviderRecord;
-    type Rules = ProviderRules;
+    type Rules = NoRules;
     type Memory = ();
     type Input = ProviderInput;
     type Reply = ProviderReply;
@@ -94,7 +68,7 @@ impl Machine for Provider {
     // and settles drafts.
     const HAS_ALARM: bool = false;
 
-    fn restore(record: Option<ProviderRecord>, _: ProviderRules) -> Self {
+    fn restore(record: Option<ProviderRecord>, _: NoRules) -> Self {
         Self { record: record.unwrap_or_default() }
     }
 
@@ -102,11 +76,11 @@ impl Machine for Provider {
         &self.record
     }
 
-    fn rules(&self) -> ProviderRules {
-        ProviderRules {}
+    fn rules(&self) -> NoRules {
+        NoRules {}
     }
 
-    fn set_rules(&mut self, _: ProviderRules) {}
+    fn set_rules(&mut self, _: NoRules) {}
 
     fn tick() -> ProviderInput {
         ProviderInput::Tick

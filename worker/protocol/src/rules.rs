@@ -174,3 +174,27 @@ macro_rules! switches {
     };
 }
 pub(crate) use switches;
+
+/// The rules of a kind that plays another system, and so has none to switch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct NoRules {}
+
+impl Rules for NoRules {
+    fn published() -> Self {
+        Self {}
+    }
+
+    fn repaired() -> Self {
+        Self {}
+    }
+
+    fn entries(&self) -> Vec<(&'static str, RuleValue)> {
+        Vec::new()
+    }
+
+    fn set(&mut self, rule: &str, _: &RuleValue) -> Result<(), BadRule> {
+        let allowed = "another object, because this kind has no rules".to_owned();
+        Err(BadRule { rule: rule.to_owned(), allowed })
+    }
+}

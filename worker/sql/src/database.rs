@@ -204,17 +204,22 @@ impl Database {
     /// The value of the view with this name. It is null if the view finds no row.
     ///
     /// # Errors
-    /// Fails if there is no such view, or if it finds several rows.
+    /// Fails if there is no such view, or if a number is out of range.
     pub fn view(&self, name: &str) -> Result<Datum, Error> {
         let view = self.schema.views.iter().find(|view| view.name == name);
         let view = view.ok_or_else(|| Error::unsupported(format!("there is no view `{name}`")))?;
         let found = execution::read(self, &view.statement)?;
-        match &found.rows[..] {
-            [] => Ok(Datum::Null),
-            [row] if let [value] = &row[..] => Ok(value.clone()),
-            _ => Err(Error::unsupported(
-                "the rule's query has found several rows: use `count`, `sum` or a narrower `WHERE`",
-            )),
+        Ok(found.rows.into_iter().flatten().next().unwrap_or(Datum::Null))
+    }
+
+    /// The values that decide in which order a statement visits its rows, if it can visit several.
+    pub fn ordering_values(&self, statement: &Statement) -> Vec<&Datum> {
+        match self.table_of(statement) {
+            Ok((position, table)) if statement.visits_several(table) => self
+                .versions(position)
+                .flat_map(|row| table.project(row, &table.primary_key))
+                .collect(),
+            _ => Vec::new(),
         }
     }
 

@@ -86,7 +86,7 @@ pub fn query(text: &str, n_parameters: usize, schema: &Schema) -> Result<Query, 
 pub fn view(text: &str, schema: &Schema) -> Result<Query, String> {
     let query = query(text, 0, schema)?;
     let statement = &query.statement;
-    let (Action::Select { locking: None, .. }, Some([(_, value)])) =
+    let (Action::Select { locking: None, limit, .. }, Some([(_, value)])) =
         (&statement.action, statement.output.as_deref())
     else {
         return Err("a rule reads one value: write `SELECT count(*) FROM …`, or select one column"
@@ -101,6 +101,8 @@ pub fn view(text: &str, schema: &Schema) -> Result<Query, String> {
     };
     if statement.reads_clock() || value.has(&is_time) {
         return Err("a rule has no clock: count the rows whose timestamp `IS NULL`".to_owned());
+    } else if *limit != Some(1) && table.is_some_and(|(_, table)| statement.visits_several(table)) {
+        return Err("this can find several rows, and a rule reads one value: use `count` or `sum`, or name a primary key in `WHERE`".to_owned());
     }
     Ok(query)
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Expression, Type};
+use crate::{Expression, Operator, Table, Type};
 
 /// A statement with what only its client needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,6 +136,14 @@ impl Statement {
         self.output.iter().flatten().any(|(_, value)| value.has(&is_aggregate))
     }
 
+    /// Whether its result can depend on the order of a table's rows, because it can visit several.
+    pub(crate) fn visits_several(&self, table: &Table) -> bool {
+        let is_pinned = |column: &String| self.filter.as_ref().is_some_and(|it| pins(it, column));
+        !matches!(self.action, Action::Insert { .. })
+            && !self.is_aggregate()
+            && !table.keys().any(|key| key.iter().all(is_pinned))
+    }
+
     /// What it does and where, for a label: `SELECT stock FOR UPDATE`.
     pub fn summary(&self) -> String {
         let Some(table) = &self.table else { return "advisory lock".to_owned() };
@@ -155,5 +163,17 @@ impl Statement {
         };
         let named = assignments.into_iter().chain(self.output.iter().flatten());
         named.map(|(_, value)| value).chain(&self.filter).collect()
+    }
+}
+
+/// Whether a condition allows only one value in this column.
+fn pins(condition: &Expression, column: &str) -> bool {
+    use Expression::{Apply, Column, Literal, Parameter};
+    match condition {
+        Apply(Operator::And, all) => all.iter().any(|it| pins(it, column)),
+        Apply(Operator::Equal, sides) => matches!(&sides[..],
+            [Column(own), Literal(_) | Parameter(_)] | [Literal(_) | Parameter(_), Column(own)]
+                if own == column),
+        _ => false,
     }
 }

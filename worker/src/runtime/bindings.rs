@@ -23,6 +23,8 @@ pub(crate) const fn binding(kind: ObjectKind) -> &'static str {
         ObjectKind::Acceptor => "ACCEPTORS",
         ObjectKind::Apiserver => "APISERVERS",
         ObjectKind::Provider => "PROVIDERS",
+        ObjectKind::Database => "SQL_DATABASES",
+        ObjectKind::Cache => "CACHES",
     }
 }
 

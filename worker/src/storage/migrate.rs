@@ -122,7 +122,7 @@ mod tests {
     use protocol::machine::{TableSchema, Tabled};
     use protocol::object::ObjectType;
     use protocol::transaction::{acceptor, account, coordinator};
-    use protocol::{apiserver, fence, lease, provider, server, shard};
+    use protocol::{apiserver, cache, database, fence, lease, provider, server, shard};
 
     /// The match is exhaustive, so a new kind does not compile until it is listed here.
     fn schema(kind: ObjectKind) -> &'static [TableSchema] {
@@ -140,6 +140,8 @@ mod tests {
             ObjectKind::Acceptor => of::<acceptor::Acceptor>(kind),
             ObjectKind::Apiserver => of::<apiserver::ApiServer>(kind),
             ObjectKind::Provider => of::<provider::Provider>(kind),
+            ObjectKind::Database => of::<database::Database>(kind),
+            ObjectKind::Cache => of::<cache::Cache>(kind),
         }
     }
 

@@ -98,6 +98,16 @@ await lab.ask("providers/stripe/confirm", { draft: 2, settlement: "succeeds" });
 const columns = { status: "open", due_ms: 1_800_000_000_000, sent: false, owner: null };
 await lab.ask("resources/invoice/modify", { change: { insert: columns } });
 
+// A database with a committed row, an open transaction and a waiting statement, and a cache with a TTL.
+const table = { name: "t", columns: [{ name: "n", type: "integer" }], primary_key: ["n"] };
+const insert = (n) => ({ table: "t", action: { insert: { rows: [[["n", { literal: n }]]] } } });
+await lab.ask("databases/sql/create", { schema: { tables: [table] }, inserts: [insert(1)] });
+await lab.ask("databases/sql/begin", { client: "A" });
+await lab.ask("databases/sql/execute", { client: "A", transaction: 1, statement: insert(2) });
+await lab.ask("databases/sql/execute", { client: "B", statement: insert(2) });
+await lab.control("cache/redis", "time", { at_ms: 1_000_000 });
+await lab.ask("caches/redis/set", { key: "hits", value: "7", ttl_ms: 60_000 });
+
 const log = await lab.log();
 await server.stop();
 

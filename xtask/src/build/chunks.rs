@@ -11,8 +11,8 @@ use crate::progress;
 use crate::project::Project;
 use crate::setup::tools;
 
-pub(super) const NAMES: [&str; 8] =
-    ["running", "lesson", "panels", "simulator", "challenge", "room", "tools", "compiler"];
+pub(super) const NAMES: [&str; 9] =
+    ["running", "lesson", "panels", "simulator", "challenge", "room", "tools", "compiler", "sql"];
 
 /// The script that the splitter generates to load the files.
 const LOADER: &str = "__wasm_split.js";

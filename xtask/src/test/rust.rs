@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result};
 use crate::fingerprint;
 use crate::project::{Priority, Profile, Project};
 use crate::report::{Failure, Report, Timing};
-use crate::setup::postgres;
+use crate::setup::{postgres, servers};
 use crate::test::context::{Context, FULL_SWEEPS, Tier};
 
 /// Packages that compile together.
@@ -44,7 +44,7 @@ const HEAVY: Selection = Selection {
 };
 
 /// Apart from the others, because the parser's features would make cargo compile them all again.
-const COMPILER: Selection = Selection { profile: "--profile=dev", packages: &["function"] };
+const COMPILER: Selection = Selection { profile: "--profile=dev", packages: &["function", "sql"] };
 
 /// Joins [`HEAVY`] in the extended tier, and [`LIGHT`] for a quick run on the development build.
 const CORE: &str = "frontend-core";
@@ -105,6 +105,7 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
         let normal = Context { priority: Priority::Normal, ..*context };
         let mut command = LIGHT.command(&normal, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
+        command.env("PATH", servers::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;
     }
     Ok(report)
@@ -251,7 +252,8 @@ mod tests {
         let packages =
             [LIGHT.packages, HEAVY.packages, COMPILER.packages, &[CORE, "coordination"]].concat();
         let tests =
-            [&UNIT_TESTS[..], &["dependencies", "golden", "model", "node", "stores"]].concat();
+            [&UNIT_TESTS[..], &["dependencies", "golden", "isolation", "model", "node", "stores"]]
+                .concat();
         for package in metadata["packages"].as_array().unwrap() {
             assert!(packages.iter().any(|name| package["name"] == *name), "{}", package["name"]);
             let targets = package["targets"].as_array().unwrap();

@@ -85,6 +85,11 @@ impl Card {
         self.details.push(Detail { text: text.into(), short: short.into(), tone, mark: None });
     }
 
+    /// The value and the details, as one phrase.
+    pub(super) fn text(self) -> String {
+        self.details.into_iter().fold(self.value, |all, detail| format!("{all}, {}", detail.text))
+    }
+
     /// Marks the detail that was added last.
     pub(super) fn mark(&mut self, mark: Mark) {
         self.details.last_mut().into_iter().for_each(|detail| detail.mark = Some(mark));

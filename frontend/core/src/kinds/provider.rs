@@ -94,9 +94,7 @@ fn total_clause(ActionTotal { action, count: n, amount }: &ActionTotal) -> Strin
 
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
-    let card = diagram::contents(object.record_of::<Provider>());
-    let details = card.details.into_iter().map(|detail| detail.text);
-    details.fold(format!("external, {}", card.value), |all, detail| format!("{all}, {detail}"))
+    format!("external, {}", diagram::contents(object.record_of::<Provider>()).text())
 }
 
 /// The requests that `client` can send from the action menu.

@@ -35,6 +35,8 @@ pub(crate) enum IntervalKind {
     Doubt(Name),
     /// The shard is running a batch of operations.
     Busy,
+    /// The database has this transaction open.
+    Transaction(sql::Connection),
 }
 
 /// One client's hold on a lease, a lock server's lock or a Kubernetes Lease.
@@ -64,6 +66,15 @@ impl Interval {
     /// Whether the interval lasts beyond the first `cursor` events.
     pub(crate) fn is_open_at(&self, cursor: usize) -> bool {
         self.start < cursor && self.end.is_none_or(|end| end >= cursor)
+    }
+
+    /// The client whose lock or transaction it is.
+    pub(crate) fn holder(&self) -> Option<&str> {
+        match &self.kind {
+            IntervalKind::Held(tenure) => Some(&tenure.holder),
+            IntervalKind::Transaction(connection) => Some(&connection.client),
+            _ => None,
+        }
     }
 
     pub(crate) fn tenure(&self) -> Option<&Tenure> {
@@ -119,7 +130,7 @@ impl Intervals {
         let begun = begun_by(event, time_ms);
         self.open.retain(|position| {
             let interval = &mut self.all[*position];
-            let is_ended = interval.node == event.node && ends(&event.kind, &interval.kind, &begun);
+            let is_ended = interval.node == event.node && ends(event, &interval.kind, &begun);
             interval.end = is_ended.then_some(index);
             !is_ended
         });
@@ -249,6 +260,7 @@ fn begun_by(event: &TraceEvent, time_ms: u64) -> Vec<IntervalKind> {
         TraceKind::ElectionStored { lease, holder: Some(holder), since, lasts_ms, .. } => {
             held(holder, *since, lease, time_ms..time_ms + lasts_ms)
         }
+        TraceKind::TransactionBegun { connection } => IntervalKind::Transaction(connection.clone()),
         TraceKind::ClientPaused => IntervalKind::Paused,
         TraceKind::WorkBegun { .. } => IntervalKind::Busy,
         TraceKind::Crashed { .. } => IntervalKind::Down,
@@ -262,10 +274,14 @@ fn begun_by(event: &TraceEvent, time_ms: u64) -> Vec<IntervalKind> {
 }
 
 /// Whether `event` ends an interval of its own node. `begun` is what the same event begins.
-fn ends(event: &TraceKind, interval: &IntervalKind, begun: &[IntervalKind]) -> bool {
+fn ends(event: &TraceEvent, interval: &IntervalKind, begun: &[IntervalKind]) -> bool {
     use IntervalKind::*;
     use TraceKind::*;
-    match (interval, event) {
+    match (interval, &event.kind) {
+        // An error also ends a transaction's work, and releases its locks.
+        (Transaction(own), _) if let Some(ObjectRecord::Database(database)) = &event.record => {
+            !database.transactions.iter().any(|it| it.connection == *own && it.failure.is_none())
+        }
         (Held(_) | Doubt(_), Crashed { storage, .. }) => storage.is_some(),
         (Held(tenure), ElectionStored { lease, .. } | ElectionDeleted { lease }) => {
             tenure.lease == *lease

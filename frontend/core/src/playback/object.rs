@@ -12,6 +12,7 @@ use super::entry::Entry;
 use super::host_state::{HostState, RuleList};
 
 mod acceptor;
+mod database;
 mod lease;
 mod resource;
 mod server;
@@ -19,6 +20,7 @@ mod shard;
 mod transaction;
 
 pub(crate) use acceptor::Acceptor;
+use database::Database;
 pub use lease::Lease;
 pub use resource::Resource;
 use server::Server;
@@ -54,6 +56,8 @@ pub enum State {
     Acceptor(Acceptor),
     /// A lock server.
     Server(Server),
+    /// A database.
+    Database(Database),
     /// A kind whose whole state is in its record.
     RecordOnly,
 }
@@ -72,6 +76,7 @@ impl Object {
             ObjectKind::Transaction => State::Transaction(Transaction::default()),
             ObjectKind::Acceptor => State::Acceptor(Acceptor::default()),
             ObjectKind::Server => State::Server(Server::default()),
+            ObjectKind::Database => State::Database(Database::default()),
             _ => State::RecordOnly,
         };
         Self { node, kind, host: HostState::new(rules), state, unsent: Vec::new() }
@@ -131,6 +136,7 @@ impl State {
             Self::Transaction(transaction) => transaction.apply(&event.kind),
             Self::Acceptor(acceptor) => acceptor.apply(&event.kind),
             Self::Server(server) => server.apply(event),
+            Self::Database(database) => database.apply(index, event),
             Self::RecordOnly => {}
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use function::calls::{Call, Helper, Kind, UNITS};
+use function::calls::{Call, Helper, Kind, TEMPLATE, UNITS};
 use protocol::ids::NodeId;
 use script::{Declarations, REFERENCE, parse, parse_command};
 use serde::Serialize;
@@ -75,7 +75,8 @@ fn calls(text: &str, name: &str) -> Vec<Completion> {
         constructor.parse::<Kind>().ok().filter(|_| split_word(left.trim_end()).1 == name)
     };
     let calls = text.lines().find_map(kind_of).map_or(&[][..], Kind::calls);
-    calls.iter().map(|it| Completion::of_call(it.name, it.parameters, it.description)).collect()
+    let methods = calls.iter().filter(|it| it.name != TEMPLATE);
+    methods.map(|it| Completion::of_call(it.name, it.parameters, it.description)).collect()
 }
 
 pub(super) fn exported_names() -> impl Iterator<Item = String> {

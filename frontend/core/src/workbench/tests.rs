@@ -219,8 +219,16 @@ fn each_request_of_a_failing_run_has_the_line_that_sent_it() {
                 .lines()
                 .nth(lines.next().unwrap_or_else(|| panic!("{path:?}: {code}")) - 1)
                 .unwrap();
+            // A transaction begins on the line of `sql.begin`, and ends with its body or at an early exit.
+            let spellings = match code {
+                "BEGIN" => &[".begin("][..],
+                "COMMIT" | "ROLLBACK" => &[".begin(", "})", "return", "throw"],
+                // A statement's text may start on the next line.
+                _ if code.starts_with("sql` ") => &["sql`"],
+                _ => &[code],
+            };
             assert!(
-                line.contains(code) || code.contains(line.trim()),
+                spellings.iter().any(|it| line.contains(it)) || code.contains(line.trim()),
                 "{path:?}: {code} is not on {line}"
             );
             n_checked += 1;

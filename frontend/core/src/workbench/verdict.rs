@@ -16,7 +16,7 @@ use crate::playback::{Playback, Tone};
 use crate::wording::{capitalize, count, list, literal, plain};
 
 /// What the search never tries.
-const UNTRIED: [&str; 2] = ["clock jumps", "a store that loses or evicts data"];
+const UNTRIED: [&str; 2] = ["clock jumps", "a store that loses data"];
 
 pub fn of_answer(subject: &Subject, answer: &Answer) -> Report {
     match answer {
@@ -101,7 +101,8 @@ fn fault_name(cue: &Cue) -> Option<&'static str> {
         Move::Crash(_) | Move::CrashAtEnd(_) => "a crash",
         Move::LoseLock(_) => "a lost lock",
         Move::Down(_) => "an outage",
-        Move::Run(_, None) | Move::Deliver(_) | Move::Restart(_) => return None,
+        Move::Evict(..) => "an eviction",
+        Move::Run(_, None) | Move::Deliver(_) | Move::Drop(_) | Move::Restart(_) => return None,
         Move::Wait | Move::ExpireKey | Move::Delay(_) | Move::Skip(_) => return None,
     })
 }
@@ -143,7 +144,11 @@ pub fn possible_faults(script: &Script, variant: &str) -> Vec<(JobFault, &'stati
             }
             JobFault::Duplicate => "duplicated requests",
             JobFault::Outage => "outages",
-            JobFault::KeyExpiry | JobFault::SlowPayment | JobFault::LostLock => return None,
+            JobFault::Eviction if has_kind(script, &[ObjectKind::Cache]) => "evictions",
+            JobFault::KeyExpiry
+            | JobFault::SlowPayment
+            | JobFault::LostLock
+            | JobFault::Eviction => return None,
         };
         Some((*fault, name))
     };
@@ -270,7 +275,7 @@ fn caveat(script: &Script, variant: &str, caveat: &Caveat) -> Option<String> {
 fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, String) {
     let code = script.code(variant);
     let [mut tried, mut untried] = tried_faults(script, variant);
-    let reads_clock = code.is_some_and(|it| it.model.program.reads_clock());
+    let reads_clock = code.is_some_and(|it| it.model.has_deadlines());
     tried.extend(reads_clock.then(|| "passing deadlines".to_owned()));
     untried.extend(UNTRIED.map(str::to_owned));
     let (faults, kinds) = match tried.is_empty() {
@@ -294,10 +299,14 @@ fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, Strin
             list(&once)
         ),
     };
+    let atomic = match code.and_then(|code| code.database()) {
+        Some(_) => "SQL runs at READ COMMITTED, and any other request is atomic",
+        None => "Each request is atomic",
+    };
     (
         format!("The search tried every order of {}, {faults}.", count(clients.len(), "client")),
         format!(
-            "{kinds}It left out {}. Each request is atomic. {retries}. Once a client had started over or \
+            "{kinds}It left out {}. {atomic}. {retries}. Once a client had started over or \
              looped {ATTEMPTS_MAX} times{iterations}, the rest of that run had no faults and only one order.",
             list(&untried)
         ),

@@ -50,8 +50,8 @@ pub(super) fn held_time(api: &mut Api) {
     .example("{kind}/{name}", "lease/nightly");
     api.section(
         "Held time",
-        "A `lease`, a `server` or a `provider` can hold its clock, so that a TTL is spent only \
-         when you say so. \
+        "A `lease`, a `server`, a `provider`, a `database` or a `cache` can hold its clock, so that a \
+         TTL is spent only when you say so. \
          The clock then stays held, even through a crash that loses storage, and the object sets \
          no alarm for its deadlines. Other kinds get a 400.",
         vec![endpoint],

@@ -114,6 +114,14 @@ fn section(kind: ObjectKind) -> (&'static str, &'static str, &'static str, &'sta
             "stripe",
             "A provider plays a third party's API. It takes no fencing tokens, and has no rules.",
         ),
+        ObjectKind::Database => (
+            "Databases",
+            "a database",
+            "sql",
+            "A database plays PostgreSQL for a model. It takes statements that the model's compiler \
+             has parsed.",
+        ),
+        ObjectKind::Cache => ("Caches", "a cache", "redis", "A cache plays Redis for a model."),
     }
 }
 
@@ -414,6 +422,104 @@ fn describe(operation: Operation) -> Call {
              arrive afterward.",
             outcomes: "counted",
             example: json!({ "action": "charge" }),
+        },
+        Operation::CreateTables => Call {
+            id: "create-tables",
+            summary: "Create the tables",
+            description: "Creates all tables with their first rows, once.",
+            outcomes: "created already failed",
+            example: json!({
+                "schema": { "tables": [{ "name": "stock", "columns": [{ "name": "units", "type": "integer" }] }] },
+            }),
+        },
+        Operation::Begin => Call {
+            id: "begin",
+            summary: "Begin a transaction",
+            description: "Returns the number of a new transaction.",
+            outcomes: "started failed",
+            example: json!({ "client": "A" }),
+        },
+        Operation::Query => Call {
+            id: "query",
+            summary: "Run a SELECT",
+            description: "Reads the committed rows, and those of its own transaction.",
+            outcomes: "selected waiting failed",
+            example: json!({
+                "client": "A",
+                "statement": { "action": { "select": {} }, "table": "stock", "output": [] },
+            }),
+        },
+        Operation::Execute => Call {
+            id: "execute",
+            summary: "Run any statement",
+            description: "Runs a statement, or goes on with one that has been waiting for a lock.",
+            outcomes: "unchanged modified selected waiting failed",
+            example: json!({
+                "client": "A", "statement": { "action": "delete", "table": "stock" },
+            }),
+        },
+        Operation::Commit => Call {
+            id: "commit-transaction",
+            summary: "Commit a transaction",
+            description: "Makes its writes visible, unless one of its statements has failed.",
+            outcomes: "applied failed",
+            example: json!({ "client": "A", "transaction": 1 }),
+        },
+        Operation::Rollback => Call {
+            id: "roll-back",
+            summary: "Roll a transaction back",
+            description: "Undoes its writes, and releases its locks.",
+            outcomes: "rolled_back",
+            example: json!({ "client": "A", "transaction": 1 }),
+        },
+        Operation::Disconnect => Call {
+            id: "disconnect",
+            summary: "Close a client's connections",
+            description: "Rolls back the transactions of a client that has crashed or given up.",
+            outcomes: "rolled_back",
+            example: json!({ "client": "A" }),
+        },
+        Operation::GetKey => Call {
+            id: "get-key",
+            summary: "Read a key",
+            description: "Returns its value, or null.",
+            outcomes: "value",
+            example: json!({ "key": "hits" }),
+        },
+        Operation::SetKey => Call {
+            id: "set-key",
+            summary: "Write a key",
+            description: "Replaces its value and its TTL.",
+            outcomes: "applied unchanged full",
+            example: json!({ "key": "hits", "value": "1", "ttl_ms": 60_000 }),
+        },
+        Operation::DeleteKey => Call {
+            id: "delete-key",
+            summary: "Delete a key",
+            description: "Deletes it, or only if it has a given value.",
+            outcomes: "applied unchanged",
+            example: json!({ "key": "hits" }),
+        },
+        Operation::IncrementKey => Call {
+            id: "increment-key",
+            summary: "Add 1 to a key",
+            description: "Counts from 0 if the key is missing, and keeps any TTL.",
+            outcomes: "applied invalid full",
+            example: json!({ "key": "hits" }),
+        },
+        Operation::ExpireKey => Call {
+            id: "expire-key",
+            summary: "Give a key a TTL",
+            description: "Does nothing if the key is missing.",
+            outcomes: "applied unchanged",
+            example: json!({ "key": "hits", "ttl_ms": 60_000 }),
+        },
+        Operation::EvictKey => Call {
+            id: "evict-key",
+            summary: "Evict a key",
+            description: "Drops it, as a cache does when it is short of memory.",
+            outcomes: "applied unchanged",
+            example: json!({ "key": "hits" }),
         },
     }
 }

@@ -46,7 +46,7 @@ fn every_operation_has_a_unique_id_and_an_example() {
     let paths = document["paths"].as_object().expect("paths");
     let operations: Vec<&Json> =
         paths.values().flat_map(|path| path.as_object().expect("methods").values()).collect();
-    assert_eq!(operations.len(), 95);
+    assert_eq!(operations.len(), 110);
     let mut ids: Vec<_> = operations.iter().map(|op| op["operationId"].as_str()).collect();
     ids.sort_unstable();
     ids.dedup();

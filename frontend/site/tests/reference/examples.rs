@@ -84,6 +84,17 @@ fn the_example_models_fail_and_hold_as_the_manual_says() {
 }
 
 #[test]
+fn the_example_transaction_needs_for_update() {
+    let page = read("docs/jobs.md");
+    let example = page.split("```").nth(5).unwrap().trim_start_matches("ts\n");
+    let locking = example.replacen("${sku}`", "${sku} FOR UPDATE`", 1);
+    let status = |text: &str| {
+        Search::new(&parse(text).unwrap(), "").unwrap().advance(usize::MAX).unwrap().status
+    };
+    assert_eq!([example, &locking].map(status), [Status::Broken, Status::Holds]);
+}
+
+#[test]
 fn every_example_rule_compiles() {
     let page = read("docs/jobs.md");
     let example = page.split("```").nth(1).unwrap().trim_start_matches("ts\n");

@@ -3,7 +3,7 @@
 use protocol::control::{self, Fault};
 use protocol::ids::{self, OffsetMs, TtlMs, VoteWithinMs, WaitMs};
 use protocol::transaction::{self, account};
-use protocol::{apiserver, fence, lease, provider, shard};
+use protocol::{apiserver, cache, fence, lease, provider, shard};
 
 use crate::markdown::table;
 use crate::source::constant;
@@ -73,6 +73,14 @@ pub(crate) fn objects() -> String {
         ("Unexpired idempotency keys per provider", count(provider::KEYS_MAX)),
         ("Drafts per provider", count(provider::DRAFTS_MAX)),
         ("Distinct actions per provider", count(provider::ACTIONS_MAX)),
+        ("Tables per database", count(worker("../sql/src/schema.rs", "TABLES_MAX"))),
+        ("Columns per table", count(worker("../sql/src/schema.rs", "COLUMNS_MAX"))),
+        ("Rows per table", count(worker("../sql/src/database.rs", "ROWS_MAX"))),
+        (
+            "Open transactions per database",
+            count(worker("../sql/src/database.rs", "TRANSACTIONS_MAX")),
+        ),
+        ("Keys per cache", count(cache::KEYS_MAX)),
         ("Messages in an object's outbox", private("host/network.rs", "OUTBOX_MAX")),
     ])
 }
@@ -150,6 +158,11 @@ pub(crate) fn sandbox() -> String {
         (
             "A string in a model, in bytes",
             count(constant("lessons/function/src/value.rs", "STRING_BYTES_MAX")),
+        ),
+        ("A SQL statement, in bytes", count(worker("../sql/src/parse.rs", "STATEMENT_BYTES_MAX"))),
+        (
+            "The SQL that declares a database, in bytes",
+            count(worker("../sql/src/parse.rs", "SETUP_BYTES_MAX")),
         ),
         (
             "Values in one record or array of a model",

@@ -25,8 +25,8 @@ fn section(kind: ObjectKind) -> Option<String> {
         ObjectKind::Server => ("Lock server", "server.rs", "ServerRules"),
         ObjectKind::Acceptor => ("Acceptor", "transaction/acceptor.rs", "AcceptorRules"),
         ObjectKind::Apiserver => ("Kubernetes API server", "apiserver.rs", "ApiserverRules"),
-        // A provider has no rules.
-        ObjectKind::Provider => return None,
+        // These have no rules.
+        ObjectKind::Provider | ObjectKind::Database | ObjectKind::Cache => return None,
     };
     let path = format!("worker/protocol/src/{file}");
     let published = object::rules(kind, Preset::Published);

@@ -4,7 +4,9 @@
 //! in flight, or its object may have yet to report. So nothing here ever allows a resend.
 
 use frontend_core::playback::Code;
+use protocol::cache::CacheReply;
 use protocol::control::{AlarmAction, Control, ControlReply, OutboxAction};
+use protocol::database::DatabaseReply;
 use protocol::fence::FenceReply;
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request};
@@ -84,6 +86,21 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
             Reply::Provider(ProviderReply::InProgress)
         }
         (_, EffectsCounted { count, .. }) => Reply::Provider(ProviderReply::Counted { count }),
+        (_, TablesCreated { .. }) => Reply::Database(DatabaseReply::Created),
+        (_, TransactionBegun { connection }) => {
+            Reply::Database(DatabaseReply::Started { transaction: connection.number })
+        }
+        (_, StatementExecuted { statement, result, .. }) => {
+            Reply::Database(DatabaseReply::of(&statement, result))
+        }
+        (_, StatementBlocked { blocker, .. }) => {
+            Reply::Database(DatabaseReply::Waiting { blocker: blocker.client })
+        }
+        (_, StatementFailed { error, .. }) => Reply::Database(DatabaseReply::Failed { error }),
+        (_, TransactionCommitted { .. }) => Reply::Database(DatabaseReply::Applied),
+        (_, KeyRead { value, .. }) => Reply::Cache(CacheReply::Value { value }),
+        (_, KeyChanged { value, .. }) => Reply::Cache(CacheReply::Applied { value }),
+        (_, KeyUnchanged { outcome, .. }) => Reply::Cache(CacheReply::without_change(&outcome)),
         _ => return None,
     })
 }

@@ -102,8 +102,16 @@ impl Controls {
 
     fn time(&self, scenario: &Scenario, can_skip_time: Signal<bool>) -> AnyView {
         let Self { kind, on_command, .. } = *self;
-        let has_ttl =
-            matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server | ObjectKind::Apiserver));
+        let has_ttl = matches!(
+            kind,
+            Some(
+                ObjectKind::Lease
+                    | ObjectKind::Server
+                    | ObjectKind::Apiserver
+                    | ObjectKind::Database
+                    | ObjectKind::Cache
+            )
+        );
         let is_held = has_ttl && scenario.holds_time;
         let expires_keys = kind == Some(ObjectKind::Provider) && scenario.holds_time;
         let to_expiry = self.command("wait until @ expires");
@@ -163,7 +171,10 @@ impl Controls {
     }
 
     fn rules(&self) -> Vec<AnyView> {
-        if self.kind == Some(ObjectKind::Provider) {
+        if matches!(
+            self.kind,
+            Some(ObjectKind::Provider | ObjectKind::Database | ObjectKind::Cache)
+        ) {
             return Vec::new();
         }
         let choice = |label, command: &str, is_set| {

@@ -14,6 +14,7 @@ use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
 use crate::pages::lesson::code::Code;
 use crate::pages::lesson::{next, paper, repair};
+use crate::repair::live::{self, Source};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -192,9 +193,16 @@ fn question_card(
         }
     };
     Effect::watch(move || (is_graded.get(), repairs.shown.get()), on_verdict, false);
+    let model = pull_request.as_ref().and_then(|it| it.model.clone());
+    let fix = model.map(|model| {
+        let source =
+            Signal::derive(move || is_graded.get().then(|| Source::Scenario(model.clone())));
+        view! { <p class="review-fix">{live::button(source)}</p> }
+    });
     view! {
         <div id=next::QUESTION class="question-place" tabindex="-1" node_ref=node>
             <PredictionCard prediction action repairs pull_request picked=session.picked chosen grading on_answer />
+            {fix}
         </div>
     }
     .into_any()

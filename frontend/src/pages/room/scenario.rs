@@ -30,7 +30,7 @@ pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
         return parsed(room, title, text);
     }
     let text = text.to_owned();
-    crate::compiler::before(move || parsed(room, title.clone(), &text))
+    crate::compiler::before_text(&text.clone(), move || parsed(room, title.clone(), &text))
 }
 
 fn parsed(room: InRoom, title: String, text: &str) -> AnyView {

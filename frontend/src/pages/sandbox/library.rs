@@ -19,7 +19,9 @@ pub(super) fn buttons(sandbox: SandboxState, on_file: Callback<File>) -> AnyView
     let open = RwSignal::new(false);
     let open_text = move |text: String| {
         open.set(false);
-        sandbox.open(InitialScenario::from_text(text).at_last_step());
+        sandbox.with_sql(text, move |text| {
+            sandbox.open(InitialScenario::from_text(text).at_last_step())
+        });
     };
     let card = move |(text, description): Example| {
         let title = Files::of(&text).title();

@@ -45,7 +45,7 @@ pub(super) fn saved_scenarios(sandbox: SandboxState, on_open: Callback<()>) -> A
         describe: |_, text| describe(text),
         on_open: Callback::new(move |(id, text)| {
             on_open.run(());
-            sandbox.open_saved(id, text);
+            sandbox.with_sql(text, move |text| sandbox.open_saved(id, text));
         }),
     };
     view! {

@@ -72,8 +72,13 @@ impl SandboxState {
         let (settled, variant) =
             (RwSignal::new(text.get_untracked()), RwSignal::new(opening.variant.clone()));
         let has_jobs = Memo::new(move |_| script::needs_compiler(&settled.read()));
-        let subject = Memo::new(move |_| Subject::of(&settled.read(), &variant.read()));
-        let mistakes = Memo::new(move |_| Files::of(&settled.read()).mistakes());
+        // Undo or another tab can also bring up a text with SQL.
+        let parsable = move || {
+            crate::compiler::track(&settled.read());
+            settled.read()
+        };
+        let subject = Memo::new(move |_| Subject::of(&parsable(), &variant.read()));
+        let mistakes = Memo::new(move |_| Files::of(&parsable()).mistakes());
         let (findings, prefers_found) =
             (RwSignal::new(findings), RwSignal::new(opens_on_search(&opening.text)));
         let found_steps =

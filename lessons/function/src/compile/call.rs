@@ -30,6 +30,7 @@ impl<'a> Compiler<'a> {
     pub(super) fn awaited(&mut self, expression: &Expression<'a>) {
         match without_types(expression) {
             Expression::CallExpression(call) => self.call(call, true),
+            Expression::TaggedTemplateExpression(it) => self.tagged_template(it, true),
             _ => self.expression(expression),
         }
     }
@@ -44,16 +45,23 @@ impl<'a> Compiler<'a> {
                 None => return,
             },
             Expression::StaticMemberExpression(callee) => {
-                self.request(call, &callee.object, callee.property.name.as_str())
+                let (object, name) = (&callee.object, callee.property.name.as_str());
+                !self.cached_value(call, object, name) && self.request(call, object, name)
             }
             _ => return self.reject(call, "this call", "call a function by its name"),
         };
-        if makes_promise && !self.body.function.is_async {
+        if makes_promise {
+            self.check_promise(call, is_awaited);
+        }
+    }
+
+    pub(super) fn check_promise(&mut self, call: &impl GetSpan, is_awaited: bool) {
+        if !self.body.function.is_async {
             self.error(
                 call,
                 "only a client's `async` function can make a request: move this into one",
             );
-        } else if makes_promise && !is_awaited {
+        } else if !is_awaited {
             self.error(call, "a client makes one request at a time: put `await` before this call");
         }
     }
@@ -167,6 +175,14 @@ impl<'a> Compiler<'a> {
                 self.error(call, format!("declare it at the top level: `const name = {name}(…)`"));
                 return false;
             }
+            Binding::Constant(_, Some(Kind::Database)) => {
+                self.reject(
+                    call,
+                    &format!("`{name}(…)`"),
+                    "write the SQL as a template, with `${…}` for each value",
+                );
+                return false;
+            }
             _ => {
                 self.error(call, format!("`{name}` is not one of this file's functions"));
                 return false;
@@ -193,6 +209,10 @@ impl<'a> Compiler<'a> {
     fn request(&mut self, call: &CallExpression<'a>, object: &Expression<'a>, name: &str) -> bool {
         let n_arguments = call.arguments.len();
         let checked = match self.kind_of(object) {
+            None | Some(Kind::Database) if name == "begin" => {
+                self.transaction(call, object);
+                return true;
+            }
             Some(kind) => kind.call(name).and_then(|call| call.check_arity(n_arguments)),
             None if Kind::VARIANTS.iter().any(|kind| kind.call(name).is_ok()) => Ok(()),
             None => Err(format!(

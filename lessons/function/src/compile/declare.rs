@@ -10,7 +10,7 @@ use crate::operators::expected;
 use crate::program::Function;
 use crate::{
     Client, Error, Fault, FunctionId, Model, NoHost, Object, Process, Program, Rule, START_MS,
-    Span, Stop, Value,
+    Span, Sql, Stop, Value,
 };
 
 /// One step of the top level.
@@ -36,9 +36,13 @@ const CLOCK_READS_MAX: usize = 100;
 
 type Fields = BTreeMap<Arc<str>, Value>;
 
-pub(super) fn run(functions: Vec<Function>, top_level: Vec<Declared>) -> Result<Model, Error> {
+pub(super) fn run(
+    functions: Vec<Function>,
+    top_level: Vec<Declared>,
+    sql: Sql,
+) -> Result<Model, Error> {
     let program = Program { functions, constants: Vec::new() };
-    let mut model = Model { program, ..Model::default() };
+    let mut model = Model { program, sql, ..Model::default() };
     for Declared { action, arguments, span } in top_level {
         let mut values: [Value; 3] = Default::default();
         for (value, function) in values.iter_mut().zip(arguments) {
@@ -133,11 +137,16 @@ fn initial_values(kind: Kind, initial: Value) -> Result<Fields, String> {
     let fields = match (kind, initial) {
         (Kind::Account, balance @ Number(0..)) => Fields::from([(BALANCE.into(), balance)]),
         (Kind::Account, _) => return Err("give it a balance of 0 or more: `account(100)`".into()),
+        (Kind::Database | Kind::Cache, Value::Undefined) => Fields::new(),
         _ if kind.parameters().is_empty() => Fields::new(),
         (_, initial) => fields(initial)?,
     };
     for (name, value) in &fields {
         match (kind, value) {
+            (Kind::Cache, Number(_) | Text(_)) => {}
+            (Kind::Cache, other) => {
+                return Err(format!("key `{name}` is {}: use a string", other.noun()));
+            }
             _ if kind.call(name).is_ok() || kind == Kind::Row && &**name == EXISTS => {
                 return Err(format!("{} already has `{name}`: choose another name", kind.noun()));
             }

@@ -13,6 +13,7 @@ use oxc_span::GetSpan;
 use super::Compiler;
 use super::scope::Binding;
 use crate::Value;
+use crate::calls::Kind;
 use crate::operators::{Binary, Unary};
 use crate::program::Instruction;
 use crate::value::INTEGER_MAX;
@@ -57,6 +58,7 @@ impl<'a> Compiler<'a> {
             Expression::NumericLiteral(it) => self.number(it),
             Expression::StringLiteral(it) => self.string(node, it.value.as_str()),
             Expression::TemplateLiteral(it) => self.template(it),
+            Expression::TaggedTemplateExpression(it) => self.tagged_template(it, false),
             Expression::ArrayExpression(it) => self.array(it),
             Expression::ObjectExpression(it) => self.record(it),
             Expression::Identifier(it) => self.identifier(it),
@@ -252,6 +254,16 @@ impl<'a> Compiler<'a> {
         match member {
             _ if self.body.function.is_async && self.kind_of(member.object()).is_some() => {
                 self.error(member, "only a rule can read a stored value directly: await a request");
+            }
+            _ if let Some(kind @ (Kind::Database | Kind::Cache)) =
+                self.kind_of(member.object()) =>
+            {
+                let argument =
+                    if kind == Kind::Cache { "a key" } else { "a template with a `SELECT`" };
+                self.error(
+                    member,
+                    format!("{} has no fields: call `value` with {argument}", kind.noun()),
+                );
             }
             MemberExpression::StaticMemberExpression(it) => {
                 let name = self.field_name(&it.property, it.property.name.as_str());

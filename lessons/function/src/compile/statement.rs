@@ -28,6 +28,11 @@ pub(super) enum Enclosing {
         slot: usize,
         calls: Vec<usize>,
     },
+    /// The function of a `sql.begin`, which returns into the slot `result`.
+    Transaction {
+        result: usize,
+        returns: Vec<usize>,
+    },
 }
 
 impl<'a> Compiler<'a> {
@@ -69,6 +74,9 @@ impl<'a> Compiler<'a> {
             && (condition.is_some() || kind == ExitKind::Return)
             && self.body.function.is_async
         {
+            // The client's function goes on after the transaction.
+            let is_break = kind == ExitKind::Return && self.n_outside() > 0;
+            let kind = if is_break { ExitKind::Break } else { kind };
             self.emit(statement, Instruction::Exit(Exit { kind, condition }));
         }
     }
@@ -237,7 +245,9 @@ impl<'a> Compiler<'a> {
 
     fn leave_loop(&mut self, node: &impl GetSpan, is_break: bool) {
         let is_loop = |it: &Enclosing| matches!(it, Enclosing::Loop { .. });
-        let Some(position) = self.body.enclosing.iter().rposition(is_loop) else {
+        let Some(position) =
+            self.body.enclosing.iter().rposition(is_loop).filter(|it| *it >= self.n_outside())
+        else {
             return self.error(node, "this is not in a loop: to end the function, use `return`");
         };
         self.leave(node, position + 1);
@@ -248,20 +258,41 @@ impl<'a> Compiler<'a> {
     }
 
     pub(super) fn return_value(&mut self, node: &impl GetSpan, value: Option<&Expression<'a>>) {
-        let is_in_try = self.body.enclosing.iter().any(|it| !matches!(it, Enclosing::Loop { .. }));
+        let own = &self.body.enclosing[self.n_outside()..];
+        let is_in_try = own.iter().any(|it| !matches!(it, Enclosing::Loop { .. }));
         match value {
             // Outside a `try`, returning a promise is the same as awaiting it.
             Some(value) if !is_in_try => self.awaited(value),
             Some(value) => self.expression(value),
             None => self.push(node, Value::Undefined),
         }
-        if is_in_try {
+        if self.n_outside() > 0 {
+            return self.end_transaction(node);
+        } else if is_in_try {
             let result = self.new_slot();
             self.emit(node, Instruction::Store(result));
             self.leave(node, 0);
             self.emit(node, Instruction::Load(result));
         }
         self.emit(node, Instruction::Return);
+    }
+
+    /// How many of the enclosing statements are outside the innermost transaction's function.
+    fn n_outside(&self) -> usize {
+        let is_transaction = |it: &Enclosing| matches!(it, Enclosing::Transaction { .. });
+        self.body.enclosing.iter().rposition(is_transaction).map_or(0, |position| position + 1)
+    }
+
+    /// Returns the top of the stack from the innermost transaction's function.
+    pub(super) fn end_transaction(&mut self, node: &impl GetSpan) {
+        let position = self.n_outside() - 1;
+        let Enclosing::Transaction { result, .. } = self.body.enclosing[position] else { return };
+        self.emit(node, Instruction::Store(result));
+        self.leave(node, position);
+        let jump = self.emit(node, Instruction::Jump(0));
+        if let Enclosing::Transaction { returns, .. } = &mut self.body.enclosing[position] {
+            returns.push(jump);
+        }
     }
 
     /// Leaves the enclosing statements from `first` on, innermost first.

@@ -54,6 +54,7 @@ impl<'a> Compiler<'a> {
         program.body.iter().for_each(|statement| self.add_items(statement, &mut items));
         let declared = items.into_iter().filter_map(|item| self.item(item)).collect();
         self.reject_recursion();
+        self.reject_clock();
         declared
     }
 
@@ -161,6 +162,13 @@ impl<'a> Compiler<'a> {
                 ),
                 _ => (Item::Constant(value), Binding::Constant(position, None)),
             };
+            match (&item, without_types(value)) {
+                (Item::Object(_, Kind::Database, call), _) => self.declare_database(call),
+                (_, Expression::StringLiteral(it)) => {
+                    self.strings.extend(it.value.as_str().map(|it| (position, it)))
+                }
+                _ => {}
+            }
             self.add_name(name, binding);
             items.push(item);
         }
@@ -200,6 +208,11 @@ impl<'a> Compiler<'a> {
                     arguments,
                     span: span_of(value),
                 });
+            }
+            // Its argument is already parsed.
+            Item::Object(name, kind @ Kind::Database, call) => {
+                let action = Action::Object(name.to_owned(), kind);
+                return Some(Declared { action, arguments: Vec::new(), span: span_of(call) });
             }
             Item::Object(name, kind, call) => {
                 (Action::Object(name.to_owned(), kind), call, kind.into(), kind.parameters())
@@ -275,7 +288,7 @@ impl<'a> Compiler<'a> {
         });
     }
 
-    fn function_body(&mut self, body: &FunctionBody<'a>) {
+    pub(super) fn function_body(&mut self, body: &FunctionBody<'a>) {
         self.statements(&body.statements);
         self.return_value(body, None);
     }

@@ -37,13 +37,13 @@ fn to_json(value: &Value) -> Json {
         Value::Boolean(is_true) => json!(is_true),
         Value::Number(number) => json!(number),
         Value::String(text) => json!(text),
-        Value::Array(items) => items.iter().map(to_json).collect(),
+        Value::Array(items) | Value::Rows(items, _) => items.iter().map(to_json).collect(),
         Value::Record(fields) => fields.iter().map(|(name, it)| (&**name, to_json(it))).collect(),
         Value::Error(error) => {
             json!({ "$": "error", "code": error.code, "message": error.message })
         }
         Value::Object(_, position) => json!({ "$": "object", "position": position }),
-        Value::Function(_) | Value::Timed(_) => json!({ "$": "function" }),
+        Value::Function(_) | Value::Timed(_) | Value::Transaction(..) => json!({ "$": "function" }),
     }
 }
 

@@ -60,7 +60,9 @@ pub fn held_requests<'a>(
                     body: body.clone(),
                 });
             }
-            TraceKind::RequestReleased { .. } => held.retain(|it| it.message != *message),
+            TraceKind::RequestReleased { .. } | TraceKind::RequestDropped { .. } => {
+                held.retain(|it| it.message != *message)
+            }
             _ => {}
         }
     }

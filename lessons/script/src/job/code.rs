@@ -332,6 +332,8 @@ fn object_kind(kind: Kind) -> ObjectKind {
         Kind::Counter => ObjectKind::Shard,
         Kind::Provider => ObjectKind::Provider,
         Kind::Account => ObjectKind::Account,
+        Kind::Database => ObjectKind::Database,
+        Kind::Cache => ObjectKind::Cache,
     }
 }
 

@@ -3,6 +3,7 @@
 
 use function::{Lookahead, START_MS};
 use protocol::invariant::{Condition, RuleTerm, StatedRule};
+use protocol::trace::ObjectRecord;
 
 use super::rules::{Stored, Values};
 use super::{Code, Interpreter, JobRun};
@@ -45,6 +46,15 @@ pub(crate) fn deadlines_ms(
     }
     let moments_ms = lookahead.moments_ms().into_iter().map(|at| (at - START_MS).unsigned_abs());
     moments_ms.filter(|at_ms| *at_ms <= DURATION_MAX_MS).collect()
+}
+
+/// When a stored value next changes by itself, because a payment settles or a cache's key expires.
+pub(crate) fn next_change_ms(record: &ObjectRecord) -> Option<u64> {
+    match record {
+        ObjectRecord::Provider(provider) => provider.next_settlement_ms(),
+        ObjectRecord::Cache(cache) => cache.next_expiry_ms(),
+        _ => None,
+    }
 }
 
 /// See [`Code::longest_ttl_ms`].

@@ -15,7 +15,7 @@ use protocol::shard::{Apply, Op};
 use protocol::transaction::account::{EndHold, OpenAccount, PrepareHold};
 
 use super::arguments::{Argument, Options, of_record};
-use super::{Code, Interpreter};
+use super::{Code, Interpreter, cache, database};
 use crate::client::nonce_of;
 use crate::runner::request::NO_LEASE;
 use crate::{ClientCommand, GrantRef};
@@ -47,7 +47,7 @@ pub(super) fn command(
         object: &code.model.objects[request.object],
         name: request.call.name,
         arguments: [0, 1].map(argument),
-        options: argument(options.unwrap_or(parameters.len())).options()?,
+        options: argument(options.unwrap_or(request.arguments.len())).options()?,
     };
     let node = code.nodes[request.object].clone();
     let command = match call.object.kind {
@@ -59,6 +59,8 @@ pub(super) fn command(
         Kind::Counter => send(node, call.counter()?)?,
         Kind::Provider => send(node, call.provider(settlement)?)?,
         Kind::Account => send(node, call.account()?)?,
+        Kind::Database => send(node, database::request(interpreter, request)?)?,
+        Kind::Cache => send(node, cache::request(request)?)?,
     };
     call.options.finish().map(|()| command)
 }
@@ -75,7 +77,7 @@ impl Code {
     pub fn opening_requests(&self) -> Result<Vec<ClientCommand>, String> {
         let mut commands = Vec::new();
         for (object, node) in self.model.objects.iter().zip(&self.nodes) {
-            for request in opening_requests(object)? {
+            for request in opening_requests(self, object)? {
                 commands.push(send(node.clone(), request).map_err(|it| self.at(object.span, it))?);
             }
         }
@@ -83,7 +85,7 @@ impl Code {
     }
 }
 
-fn opening_requests(object: &Object) -> Result<Vec<Request>, String> {
+fn opening_requests(code: &Code, object: &Object) -> Result<Vec<Request>, String> {
     let values = of_record(&object.initial);
     let store = |number: Argument<'_>| {
         let (key, value) = (key(object, number.name)?, number.signed()?);
@@ -99,6 +101,8 @@ fn opening_requests(object: &Object) -> Result<Vec<Request>, String> {
             let (filters, lease, token) = Default::default();
             Ok(vec![Request::Modify(Modify { change, filters, lease, token })])
         }
+        Kind::Database => Ok(vec![code.create_tables()]),
+        Kind::Cache => values.map(|it| cache::set(key(object, it.name)?, it, &[])).collect(),
         Kind::Account => values
             .map(|it| Ok(Request::OpenAccount(OpenAccount { balance: it.unsigned()? })))
             .collect(),
@@ -302,7 +306,7 @@ impl Call<'_> {
 }
 
 /// A call that is only in the table must not be sent as another one.
-fn unhandled(call: &str) -> String {
+pub(super) fn unhandled(call: &str) -> String {
     format!("`{call}` has no request: add one in {}", file!())
 }
 

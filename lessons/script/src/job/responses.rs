@@ -8,7 +8,7 @@ use protocol::object::Reply;
 use protocol::provider::{DraftStatus, ProviderReply};
 use protocol::transaction::account::AccountReply;
 
-use super::{Interpreter, JobRun};
+use super::{Interpreter, JobRun, cache, database};
 use crate::client::Outcome;
 
 /// How a request has ended.
@@ -32,13 +32,30 @@ impl From<&Outcome> for Response {
     }
 }
 
-/// Starts or stops a watchdog, and returns the call's result. `None` if the call goes on waiting.
+/// What a call returns or throws. `None` if it goes on waiting.
+pub(super) type Completion = Option<Result<Value, Value>>;
+
+/// Fails if the request has exceeded a limit of the model, which a real object would not have.
 pub(super) fn take(
     interpreter: Interpreter<'_>,
     run: &mut JobRun,
-    Request { object, call, arguments }: &Request,
+    request: &Request,
     outcome: &Outcome,
-) -> Option<Result<Value, Value>> {
+) -> Result<Completion, String> {
+    match outcome {
+        Outcome::Reply(Reply::Database(reply)) => database::completion(request, reply),
+        Outcome::Reply(Reply::Cache(reply)) => cache::completion(request.call.name, reply),
+        _ => Ok(completion(interpreter, run, request, outcome)),
+    }
+}
+
+/// It also starts or stops a watchdog.
+fn completion(
+    interpreter: Interpreter<'_>,
+    run: &mut JobRun,
+    Request { object, call, arguments, .. }: &Request,
+    outcome: &Outcome,
+) -> Completion {
     let is_accepted = Response::from(outcome) == Response::Accepted;
     let has_option = |name, is_on| {
         matches!(arguments.last(), Some(Value::Record(options))
@@ -56,7 +73,7 @@ pub(super) fn take(
     }
     Some(match outcome {
         Outcome::Reply(reply) => result(call.name, reply),
-        _ => Err(Value::error("timeout", "the request timed out, so its outcome is unknown")),
+        _ => Err(Value::timeout()),
     })
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use function::calls::{EXISTS, Kind};
+use function::calls::{EXISTS, HAS_TTL, Kind};
 use function::{Error, Host, SiteKind, Value};
 use protocol::fence::Column;
 use protocol::invariant::{Field, Judge, RuleCode, StatedRule};
@@ -27,7 +27,8 @@ impl Host for Stored<'_> {
     fn stored(&mut self, object: usize, name: &str) -> Option<Value> {
         let unset = match self.code.model.objects[object].kind {
             Kind::Row if name == EXISTS => Value::Boolean(false),
-            Kind::Row => Value::Null,
+            Kind::Cache if name.ends_with(HAS_TTL) => Value::Boolean(false),
+            Kind::Row | Kind::Database | Kind::Cache => Value::Null,
             _ => Value::Number(0),
         };
         Some((self.values)(&self.code.field(object, name)?).as_ref().map_or(unset, value_of))
@@ -59,6 +60,11 @@ impl Code {
                     || self.model.program.has_string(name)
             }
             Kind::Account => ACCOUNT_FIELDS.contains(&name),
+            Kind::Database => self.model.sql.view(name).is_some(),
+            Kind::Cache => {
+                let key = name.trim_end_matches(HAS_TTL);
+                declared.initial.contains_key(key) || self.model.program.has_start_of(key)
+            }
             Kind::Row if name == EXISTS => true,
             Kind::Resource if name == REVISION => true,
             _ => declared.initial.contains_key(name),
@@ -110,7 +116,10 @@ pub(super) fn stated(code: &Code) -> Result<Vec<StatedRule>, Error> {
     for rule in &code.model.rules {
         let mut fields = Vec::new();
         for (object, name) in rule.fields(program).concat() {
-            let path = format!("{}.{name}", code.model.objects[object].name);
+            let path = match &code.model.objects[object] {
+                it if it.kind == Kind::Cache => format!("\"{}\"", name.trim_end_matches(HAS_TTL)),
+                it => format!("{}.{name}", it.name),
+            };
             match code.field(object, &name) {
                 Some(field) if !fields.contains(&field) => fields.push(field),
                 // Otherwise the name can be a field of some other value.
@@ -136,6 +145,21 @@ pub(super) fn stated(code: &Code) -> Result<Vec<StatedRule>, Error> {
 /// The values in an object that a job can change. A lock has none, and a key's 0 is left out.
 pub(crate) fn stored_values(record: &ObjectRecord) -> Vec<(&str, Column)> {
     let (numbers, row): (Vec<_>, _) = match record {
+        ObjectRecord::Database(it) => {
+            let text = |row: &sql::Row| Column::Text(serde_json::json!(row.values).to_string());
+            return it
+                .rows
+                .iter()
+                .map(|row| (it.schema.tables[row.id.table].name.as_str(), text(row)))
+                .collect();
+        }
+        ObjectRecord::Cache(it) => {
+            return it
+                .entries
+                .iter()
+                .map(|(k, v)| (k.as_str(), Column::Text(v.value.clone())))
+                .collect();
+        }
         ObjectRecord::Resource(it) => {
             (it.values.iter().map(|(k, v)| (k.as_str(), v.value)).collect(), it.row.as_ref())
         }

@@ -7,6 +7,8 @@ use crate::runner::Runner;
 use crate::sim_driver::{SimDriver, block_on};
 use crate::{amend, needs_compiler, parse, with_steps};
 
+mod connections;
+
 const HEADER: &str = r#"import { MINUTES, SECONDS, assert, clients, counter, lease, lockServer, provider, resource, row, rule, sleep } from "fencepost";
 const jobLock = lease(), redis = lockServer(), stripe = provider(), totals = counter({ sold: 2 });
 const item = row({ stock: 3, owner: null, isOpen: true }), ticket = row({ by: "", n: 1 }, { exists: false });

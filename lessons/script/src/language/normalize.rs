@@ -73,7 +73,7 @@ pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> 
     parts.collect::<Vec<_>>().join("\"")
 }
 
-const DECLARATION_KEYWORDS: [&str; 18] = [
+const DECLARATION_KEYWORDS: [&str; 20] = [
     "job",
     "title",
     "note",
@@ -92,6 +92,8 @@ const DECLARATION_KEYWORDS: [&str; 18] = [
     "acceptor",
     "apiserver",
     "provider",
+    "database",
+    "cache",
 ];
 
 fn lowercase_unless_name(word: &str, is_name: impl Fn(&str) -> bool) -> String {

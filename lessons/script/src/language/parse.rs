@@ -364,7 +364,7 @@ fn parse_reply(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>
 const STATEMENTS: [&str; 10] =
     ["title", "time", "rule", "variant", "machine", "values", "job", "faults", "step", "predict"];
 
-const COMMANDS: [&str; 20] = [
+const COMMANDS: [&str; 21] = [
     "start",
     "finish",
     "pause",
@@ -383,6 +383,7 @@ const COMMANDS: [&str; 20] = [
     "slow",
     "heal",
     "alarm",
+    "evict",
     "wait",
     "expect",
 ];
@@ -414,6 +415,15 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         }
         "deliver" if tokens.take_all(&["request", "from"]) => {
             Command::DeliverRequest(client(declarations, tokens)?, parse_nth(tokens)?)
+        }
+        "drop" if tokens.take_all(&["held", "request", "from"]) => {
+            Command::DropHeldRequest(client(declarations, tokens)?, parse_nth(tokens)?)
+        }
+        "evict" if find_client(declarations, &first).is_none() => {
+            let name = tokens.next("a cache: evict redis user:1")?;
+            let cache = declared(declarations, &[ObjectKind::Cache], &name, tokens)?;
+            let key = tokens.next("a key")?;
+            Command::Evict(cache, label(tokens, key)?)
         }
         "drop" | "duplicate" if tokens.take("waiting") => {
             parse_object(declarations, &format!("{first} waiting"), tokens)?

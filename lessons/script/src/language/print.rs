@@ -175,6 +175,11 @@ impl Display for Command {
                 write!(f, "deliver request from {client}")?;
                 fmt_optional(f, "nth", (*nth > 1).then_some(nth))
             }
+            Self::DropHeldRequest(client, nth) => {
+                write!(f, "drop held request from {client}")?;
+                fmt_optional(f, "nth", (*nth > 1).then_some(nth))
+            }
+            Self::Evict(cache, key) => write!(f, "evict {cache} {key}"),
             Self::Object(object, action) => fmt_object_command(f, object.name(), action),
             Self::Wait(ms) => write!(f, "wait {}", duration_text(*ms)),
             Self::WaitExpiry(lease) => write!(f, "wait until {lease} expires"),

@@ -12,11 +12,15 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             (
                 "lease orders",
                 "Declares a lock service named orders. The kinds that this table omits are \
-                 shard, acceptor and apiserver.",
+                 shard, acceptor, apiserver and database.",
             ),
             ("server redis", "Declares a lock server, like Redis with SET NX."),
             ("resource ledger", "Declares a fenced resource."),
             ("provider stripe", "Declares a third party's API, which takes no fencing tokens."),
+            (
+                "cache sessions",
+                "Declares a cache, like Redis. Only a model's function can call it.",
+            ),
             ("account alice bob", "Declares two participants for two-phase commit."),
             ("transaction rent", "Declares the coordinator of one transfer."),
             (
@@ -99,6 +103,10 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "Holds its next request in the network, so the client times out.",
             ),
             ("deliver request from A", "Delivers its oldest held request, however late."),
+            (
+                "drop held request from A",
+                "Loses that request, which ends any transaction that it has kept open.",
+            ),
         ],
     ),
     (
@@ -117,6 +125,10 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             (
                 "unreachable ledger times=1",
                 "Fails the next call to the object. To clear its faults, use heal.",
+            ),
+            (
+                "evict sessions user:1",
+                "Drops a cache's key, as Redis does when it is short of memory.",
             ),
             ("clock orders +10s", "Sets the object's clock ahead by 10 seconds."),
             (
@@ -209,6 +221,8 @@ mod tests {
                 | Command::SetClock(..)
                 | Command::Message(..)
                 | Command::DeliverRequest(..)
+                | Command::DropHeldRequest(..)
+                | Command::Evict(..)
                 | Command::Object(..)
                 | Command::Wait(_)
                 | Command::WaitExpiry(_)

@@ -140,6 +140,9 @@ fn field_problem(kind: Option<ObjectKind>, name: &str, key: &str) -> Option<Stri
         ObjectKind::Resource | ObjectKind::Shard | ObjectKind::Provider => None,
         ObjectKind::Account => (!ACCOUNT_FIELDS.contains(&key))
             .then(|| format!("an account has no {key}: use {}", ACCOUNT_FIELDS.join(", "))),
+        ObjectKind::Database | ObjectKind::Cache => {
+            Some(format!("only a model's rule can read {name}: use `{name}.value` in the model"))
+        }
         _ => Some(format!(
             "{name} stores no values: use a resource, a shard, an account or a provider"
         )),

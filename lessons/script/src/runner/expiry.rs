@@ -33,14 +33,18 @@ impl<D: Driver + 'static> Runner<D> {
         Some(expiry_ms.map_or(0, |clock_ms| self.without_skew(object, clock_ms)))
     }
 
-    /// When a lease's grant, its lock delay or one of its waiters next times out, or a provider's
-    /// key expires or its payment settles.
+    /// When a lease's grant, its lock delay or one of its waiters next times out, or a provider's or a
+    /// cache's key expires, or a payment settles.
     pub(super) fn deadline_ms(&self, object: &NodeId) -> Option<u64> {
         let record = match self.log.record(object)? {
             ObjectRecord::Lease(record) => record,
             ObjectRecord::Provider(record) => {
                 let all = record.next_expiry_ms().into_iter().chain(record.next_settlement_ms());
                 let expiry_ms = self.without_skew(object, all.min()?);
+                return Some(expiry_ms).filter(|at_ms| *at_ms > self.time_ms());
+            }
+            ObjectRecord::Cache(record) => {
+                let expiry_ms = self.without_skew(object, record.next_expiry_ms()?);
                 return Some(expiry_ms).filter(|at_ms| *at_ms > self.time_ms());
             }
             _ => return None,

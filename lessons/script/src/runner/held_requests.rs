@@ -1,10 +1,10 @@
-//! Delivers a request that the network has held.
+//! Delivers or drops a request that the network has held.
 
 use std::rc::Rc;
 
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::{Label, NodeId};
-use protocol::trace::TraceKind;
+use protocol::trace::{Code, TraceKind};
 
 use super::Runner;
 use crate::client::{HeldRequest, held_requests};
@@ -44,10 +44,26 @@ impl<D: Driver + 'static> Runner<D> {
         match self.while_polling(driver.send(&held.to, &envelope, &request)).await? {
             // In any other case, the object logs what became of it.
             Answer::Unavailable(Unavailable::Down | Unavailable::Unreachable) => {
-                self.log_for(client, &held, TraceKind::RequestDropped { to: held.to.clone() }).await
+                self.log_for(client, &held, TraceKind::RequestDropped { to: held.to.clone() })
+                    .await?;
             }
-            _ => Ok(()),
+            // Nothing would ever send it again.
+            Answer::Reply { reply, .. } if reply.code() == Code::Waiting => {
+                return self.close_connections(Some(client)).await;
+            }
+            _ => {}
         }
+        self.close_connections(None).await
+    }
+
+    pub(super) async fn drop_held_request(
+        &mut self,
+        client: &Label,
+        nth: u64,
+    ) -> Result<(), String> {
+        let held = self.held_request(client, nth).await?;
+        self.log_for(client, &held, TraceKind::RequestDropped { to: held.to.clone() }).await?;
+        self.close_connections(None).await
     }
 
     async fn log_for(

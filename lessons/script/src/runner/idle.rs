@@ -8,12 +8,12 @@ use protocol::control::HeldClocks;
 use protocol::ids::NodeId;
 use protocol::invariant::Field;
 use protocol::trace::field::stored_column;
-use protocol::trace::{Iteration, JobState, JobTurn, ObjectRecord, TraceEvent, TraceKind};
+use protocol::trace::{Code, Iteration, JobState, JobTurn, ObjectRecord, TraceEvent, TraceKind};
 
 use super::Runner;
 use crate::client::Client;
 use crate::driver::Driver;
-use crate::job::{Interpreter, JobRun, deadlines_ms, stored_values};
+use crate::job::{Interpreter, JobRun, deadlines_ms, next_change_ms, stored_values};
 
 impl<D: Driver + 'static> Runner<D> {
     /// Whether the client has begun its job, and not ended it.
@@ -34,18 +34,20 @@ impl<D: Driver + 'static> Runner<D> {
         !open.iter().all(is_idle)
     }
 
-    /// Whether a deadline was still ahead at the event with the index `start`, or a payment is processing.
+    /// Whether a deadline was still ahead at the event with the index `start`, or a value will change by itself.
     fn has_deadline(&self, clients: &[(Interpreter<'_>, &JobRun)], start: usize) -> bool {
         let mut clocks = HeldClocks::default();
         self.log[..start].iter().for_each(|event| _ = clocks.observe(event));
         let began_ms = self.held.as_ref().map_or(0, |held| held.start_ms);
         let run_ms = clocks.run_ms().unwrap_or(0).saturating_sub(began_ms);
         let values = |(object, key): &Field| stored_column(self.log.record(object)?, key.as_str());
-        let is_processing = |object| {
-            matches!(self.log.record(object), Some(ObjectRecord::Provider(record))
-                if record.next_settlement_ms().is_some())
+        let will_change = |object| match (self.log.record(object), clients.first()) {
+            (Some(ObjectRecord::Database(database)), Some((it, _))) => {
+                !it.code.sql_deadlines_ms(database, began_ms + run_ms).is_empty()
+            }
+            (record, _) => record.and_then(next_change_ms).is_some(),
         };
-        self.script.declarations.objects.iter().any(is_processing)
+        self.script.declarations.objects.iter().any(will_change)
             || !deadlines_ms(clients, &self.script.rules, &values, run_ms).is_empty()
     }
 }
@@ -95,7 +97,9 @@ fn last_poll(log: &[TraceEvent], client: &NodeId) -> Option<usize> {
 
 fn fails(event: &TraceEvent) -> bool {
     match &event.kind {
-        TraceKind::ReplyReceived { outcome, .. } => !outcome.is_success(),
+        TraceKind::ReplyReceived { outcome, .. } => {
+            !outcome.is_success() && *outcome != Code::Waiting
+        }
         TraceKind::RequestHeld { is_duplicate, .. } => !is_duplicate,
         TraceKind::RequestDropped { .. }
         | TraceKind::ReplyDropped { .. }

@@ -1,12 +1,12 @@
 //! Runs the steps of a client's job.
 
 use protocol::ids::Label;
-use protocol::trace::JobTurn;
+use protocol::trace::{Code, JobTurn};
 
 use super::Runner;
 use crate::client::{Client, Outcome};
 use crate::driver::Driver;
-use crate::job::{Interpreter, Next};
+use crate::job::{Interpreter, Next, Response};
 use crate::{JobCommand, Line, compiler};
 
 /// `continue` gives up on a job that starts over this often.
@@ -33,7 +33,10 @@ impl<D: Driver + 'static> Runner<D> {
             let (interpreter, own) = self.job_of(client)?;
             let Some(place) = interpreter.place(own.job()) else { break };
             match *command {
-                JobCommand::Crash => own.crash(interpreter, now_ms),
+                JobCommand::Crash => {
+                    own.crash(interpreter, now_ms);
+                    self.close_connections(Some(client)).await?;
+                }
                 JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
                 JobCommand::Continue(Some(line)) if interpreter.has_reached(own.job(), line) => {}
                 _ => {
@@ -49,8 +52,13 @@ impl<D: Driver + 'static> Runner<D> {
                     let times_ms = (self.driver.now_ms(), self.run_ms());
                     let (interpreter, own) = self.job_of(client)?;
                     let turn = own.end_step(interpreter, outcome.as_ref(), times_ms)?;
+                    let is_silent = outcome.as_ref().map(Response::from) == Some(Response::Missing);
+                    if is_silent || own.job().failed_assertion().is_some() {
+                        self.close_connections(Some(client)).await?;
+                    }
                     // After a lost response, a resend is a new step. After two, the object may be down.
-                    let is_lock = matches!(place.call, "acquire" | "lock");
+                    let is_lock = matches!(place.call, "acquire" | "lock")
+                        || outcome.as_ref().is_some_and(|it| it.code() == Code::Waiting);
                     let is_waiting = turn.is_none() && (is_lock || last == outcome);
                     last = outcome;
                     n_retries += turn.iter().filter(|it| it.kind == JobTurn::Retries).count();

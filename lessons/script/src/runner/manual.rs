@@ -43,7 +43,9 @@ impl<D: Driver + 'static> Runner<D> {
                 request.and_then(|(_, request)| request.problem()).map_or(Ok(()), Err)
             }
             Command::Job(client, _) => self.check_job(client),
-            Command::DeliverRequest(client, nth) => self.held_request(client, *nth).await.map(drop),
+            Command::DeliverRequest(client, nth) | Command::DropHeldRequest(client, nth) => {
+                self.held_request(client, *nth).await.map(drop)
+            }
             Command::Finish(client) => self.oldest_request(client).map(drop),
             Command::WaitExpiry(lease) => self.expiry_ms(lease).await.map(drop),
             Command::Object(from, ObjectCommand::Waiting { message, to, nth, .. }) => {

@@ -260,6 +260,8 @@ fn ends_step(line: &Line) -> bool {
             | Command::Job(..)
             | Command::Finish(_)
             | Command::DeliverRequest(..)
+            | Command::DropHeldRequest(..)
+            | Command::Evict(..)
             | Command::Object(_, ObjectCommand::Waiting { action: OutboxAction::Deliver, .. })
     )
 }

@@ -27,6 +27,8 @@ pub(super) fn step_title(command: &Command) -> String {
             format!("{client} runs its next line, and crashes")
         }
         Command::DeliverRequest(client, _) => format!("{client}'s held request arrives"),
+        Command::DropHeldRequest(client, _) => format!("{client}'s held request is lost"),
+        Command::Evict(cache, key) => format!("{cache} evicts {key}"),
         Command::Finish(client) => format!("{client} waits for its response"),
         Command::Pause(client) => format!("{client} pauses"),
         Command::Resume(client) => format!("{client} resumes"),

@@ -15,7 +15,7 @@ use serde::de::{DeserializeOwned, DeserializeSeed as _};
 use serde_json::Value;
 
 use super::CLIENTS_MAX;
-use super::names::{IDENTITY, Name, Permutation, Renaming, replace};
+use super::names::{IDENTITY, Identities, Name, Permutation, Renaming, replace};
 use super::objects::Id;
 use super::system::{State, System};
 use crate::client::nonce_of;
@@ -289,6 +289,10 @@ impl System<'_> {
                         record.drafts = kept.cloned().collect();
                     }
                     json[0] = to_json(&record)?;
+                } else if self.database_node == Some(node) {
+                    let mut record: sql::Database = from_json(json[0].take())?;
+                    record.transactions.sort_by(|a, b| a.connection.cmp(&b.connection));
+                    json[0] = to_json(&record)?;
                 }
                 self.objects.with_storage(id, json)
             }
@@ -311,10 +315,12 @@ impl System<'_> {
         })
     }
 
-    fn identities_at(&self, node: Option<usize>) -> &[[String; 2]] {
+    fn identities_at(&self, node: Option<usize>) -> Identities<'_> {
+        let all = &self.renamer.identities;
         match node.and_then(|node| self.objects.nodes[node].object_kind()) {
-            Some(ObjectKind::Lease | ObjectKind::Server) => &self.renamer.identities,
-            _ => &[],
+            Some(ObjectKind::Lease | ObjectKind::Server) => Identities { all, field: None },
+            Some(ObjectKind::Database) => Identities { all, field: Some("client") },
+            _ => Identities::default(),
         }
     }
 }

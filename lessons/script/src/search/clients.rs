@@ -64,12 +64,15 @@ pub(super) enum LineResult {
     Succeeded,
     /// The object accepted the request, but had seen it before.
     Duplicate,
+    /// A statement has yet to get its lock.
+    Waiting,
     Failed,
 }
 
 impl From<Option<&Outcome>> for LineResult {
     fn from(outcome: Option<&Outcome>) -> Self {
         match outcome {
+            Some(outcome) if outcome.code() == Code::Waiting => Self::Waiting,
             Some(outcome) if Response::from(outcome) != Response::Accepted => Self::Failed,
             Some(outcome) if outcome.code() == Code::Duplicate => Self::Duplicate,
             _ => Self::Succeeded,

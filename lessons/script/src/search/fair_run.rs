@@ -177,6 +177,9 @@ impl<'s, 'a> Turns<'s, 'a> {
         for restart in self.system.restarts(&self.state) {
             self.play(restart)?;
         }
+        while let Some(drop) = self.system.drops(&self.state).pop() {
+            self.play(drop)?;
+        }
         for _ in 0..turns_max {
             let n_moves = self.moves.len();
             self.has_progress = false;
@@ -302,15 +305,15 @@ impl<'s, 'a> Turns<'s, 'a> {
         (n_failures == FAILURES_MAX).then_some(Ending::Stuck(client))
     }
 
-    /// Waits for the next expiry that a busy client may need or for a payment, or else for the next
+    /// Waits for the next expiry that a busy client may need or for a value to change, or else for the next
     /// deadline.
     fn pass_time(&mut self) -> Result<bool, String> {
-        let settlement_ms = self.system.settlement_ms(&self.state);
+        let change_ms = self.system.change_ms(&self.state);
         let deadline_ms = self.system.deadlines_ms(&self.state).first().copied();
-        let has_waited = (self.busy_client().is_some() || settlement_ms.is_some())
+        let has_waited = (self.busy_client().is_some() || change_ms.is_some())
             && self.wait(Move::Wait)?
             || self.wait(Move::Delay(0))?;
-        if deadline_ms.into_iter().chain(settlement_ms).any(|at_ms| at_ms <= self.state.now_ms) {
+        if deadline_ms.into_iter().chain(change_ms).any(|at_ms| at_ms <= self.state.now_ms) {
             self.disturb();
         }
         Ok(has_waited)

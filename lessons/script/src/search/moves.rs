@@ -16,9 +16,11 @@ pub enum Move {
     Run(u8, Option<Mishap>),
     /// The held request at this position arrives.
     Deliver(u8),
+    /// The held request at this position is lost, which ends the transaction that it has kept open.
+    Drop(u8),
     /// Every client in the middle of its job pauses, except those whose bits are set.
     Pause(u8),
-    /// Time passes until the next lock expires, sleep ends, or payment settles.
+    /// Time passes until the next lock or cached key expires, sleep ends, or payment settles.
     Wait,
     /// Time passes until a provider forgets a key.
     ExpireKey,
@@ -47,6 +49,8 @@ pub enum Move {
     Down(u8),
     /// The object restarts with its data.
     Restart(u8),
+    /// The cache drops its key at this position.
+    Evict(u8, u8),
 }
 
 impl Move {
@@ -67,7 +71,10 @@ impl Move {
 
     /// Whether a run without faults could not have this move, or the pause before it.
     pub(super) fn is_fault(self) -> bool {
-        !matches!(self, Self::Run(_, None) | Self::Deliver(_) | Self::Wait | Self::Restart(_))
+        !matches!(
+            self,
+            Self::Run(_, None) | Self::Deliver(_) | Self::Drop(_) | Self::Wait | Self::Restart(_)
+        )
     }
 }
 
@@ -91,6 +98,7 @@ impl System<'_> {
             moves.extend(self.delays(state));
         }
         moves.extend(each(self.network.held(state.held).len(), Move::Deliver));
+        moves.extend(self.drops(state));
         moves.extend(self.restarts(state));
         moves
     }
@@ -135,6 +143,12 @@ impl System<'_> {
                 JobFault::LostLock => moves.extend(each(n_objects, Move::LoseLock)),
                 JobFault::Duplicate => moves.extend(runs(Mishap::Duplicate)),
                 JobFault::Outage => moves.extend(each(n_objects, Move::Down)),
+                JobFault::Eviction => {
+                    for (object, node) in state.objects[..n_objects].iter().zip(0..) {
+                        let n_keys = self.objects.get(*object).cached_keys().count();
+                        moves.extend(each(n_keys, |key| Move::Evict(node, key)));
+                    }
+                }
             }
         }
         // Within a pause, a delay is only that pause's length.

@@ -80,11 +80,19 @@ impl Name {
     }
 }
 
-/// Replaces each name in `json`, in a fixed order. `clients` has the strings by which a lock knows each
-/// client, and is empty for any other object.
+/// How an object knows the clients.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Identities<'a> {
+    /// Each client's name and nonce. It is empty if the object knows no clients.
+    pub(super) all: &'a [[String; 2]],
+    /// The only field that has one, if the object's other strings are data.
+    pub(super) field: Option<&'a str>,
+}
+
+/// Replaces each name in `json`, in a fixed order.
 pub(super) fn replace(
     json: &mut Value,
-    clients: &[[String; 2]],
+    clients: Identities<'_>,
     new: &mut dyn FnMut(Name) -> Name,
 ) {
     match json {
@@ -96,12 +104,15 @@ pub(super) fn replace(
                 *number = (DRAFT_BASE + i64::from(draft)).into();
             }
         }
-        Value::String(text) => replace_in_text(text, clients, new),
+        Value::String(text) => {
+            replace_in_text(text, if clients.field.is_none() { clients.all } else { &[] }, new)
+        }
         Value::Array(items) => items.iter_mut().for_each(|item| replace(item, clients, new)),
         Value::Object(fields) => {
             for (mut key, mut value) in std::mem::take(fields) {
                 replace_in_text(&mut key, &[], new);
-                replace(&mut value, clients, new);
+                let field = clients.field.filter(|field| *field != key);
+                replace(&mut value, Identities { field, ..clients }, new);
                 fields.insert(key, value);
             }
         }

@@ -15,9 +15,10 @@ use protocol::trace::{Code, CrashPoint, ObjectRecord, Storage};
 use protocol::transaction::account::AccountReply;
 use protocol::transaction::message::NoVoteReason;
 use rustc_hash::{FxBuildHasher, FxHashMap};
+use sql::Datum;
 
 use crate::client::Client;
-use crate::job::stored_values;
+use crate::job::{next_change_ms, stored_values};
 
 /// The position of a state, a request or a response among those stored.
 pub(super) type Id = u32;
@@ -35,7 +36,10 @@ enum Input {
     Request(Id),
     /// Its clock advances to this Unix time.
     Time(u64),
-    StorageLoss,
+    /// It crashes and restarts, and may lose its storage.
+    Crash {
+        is_lost: bool,
+    },
 }
 
 pub(super) struct Objects<'a> {
@@ -66,6 +70,12 @@ impl Object {
         if let Some(ObjectRecord::Provider(record)) = &self.record { &record.drafts } else { &[] }
     }
 
+    pub(super) fn cached_keys(&self) -> impl Iterator<Item = &Label> {
+        let cache =
+            if let Some(ObjectRecord::Cache(cache)) = &self.record { Some(cache) } else { None };
+        cache.into_iter().flat_map(|cache| cache.entries.keys())
+    }
+
     /// Whether the result of a request would depend on the value of an opaque ID.
     fn is_revealed_by(&self, request: &Request) -> bool {
         let stored = |column: &Label| self.value(column.as_str()).unwrap_or(Column::Null);
@@ -87,6 +97,13 @@ impl Object {
                     || matches!(&modify.change, Change::Add(amounts)
                         if amounts.keys().any(|column| is_draft(stored(column).number())))
             }
+            Request::Query(it) | Request::Execute(it)
+                if let Some(ObjectRecord::Database(database)) = &self.record =>
+            {
+                let is_random =
+                    |it: &&Datum| matches!(it, Datum::Text(text) if text.contains(RANDOM_PREFIX));
+                database.ordering_values(&it.statement).iter().any(is_random)
+            }
             // A retry is compared with the first write under its key, which a full record may have archived.
             Request::Write(write) if let Some(ObjectRecord::Resource(record)) = &self.record => {
                 let mut firsts =
@@ -98,10 +115,9 @@ impl Object {
         }
     }
 
-    /// When its next payment succeeds or fails.
-    pub(super) fn settlement_ms(&self) -> Option<u64> {
-        let ObjectRecord::Provider(record) = self.record.as_ref()? else { return None };
-        record.next_settlement_ms()
+    /// When one of its values next changes by itself.
+    pub(super) fn change_ms(&self) -> Option<u64> {
+        next_change_ms(self.record.as_ref()?)
     }
 
     /// When its lock, or the delay after its lock, ends.
@@ -208,10 +224,13 @@ impl<'a> Objects<'a> {
         if self.hides_drafts && matches!(self.request(request).1, Request::CreateDraft(_)) {
             return Ok(true);
         }
+        if self.request(request).1.connection().is_some() {
+            return Ok(false);
+        }
         let (after, Some(reply)) = self.handle(state, request)? else { return Ok(false) };
         let code = &self.codes[reply as usize];
         let is_final = match self.request(request).1 {
-            Request::Select(_) | Request::RetrieveDraft(_) => true,
+            Request::Select(_) | Request::RetrieveDraft(_) | Request::GetKey(_) => true,
             Request::Read(_) | Request::CountEffects(_) => code.is_success(),
             Request::Modify(_) => *code == Code::Fenced,
             Request::Write(_) | Request::Claim(_) | Request::Apply(_) => {
@@ -243,8 +262,8 @@ impl<'a> Objects<'a> {
         }
     }
 
-    pub(super) fn lose_storage(&mut self, state: Id) -> Result<Id, String> {
-        Ok(self.transition(state, Input::StorageLoss)?.0)
+    pub(super) fn crash(&mut self, state: Id, storage: Option<Storage>) -> Result<Id, String> {
+        Ok(self.transition(state, Input::Crash { is_lost: storage == Some(Storage::Lost) })?.0)
     }
 
     fn with_real_draft(&self, mut request: Request) -> Result<Request, String> {
@@ -283,12 +302,12 @@ impl<'a> Objects<'a> {
             Input::Time(at_ms) => {
                 world.hold_time(node, HoldTime::new(at_ms)).map_err(|error| error.0)?;
             }
-            Input::StorageLoss => {
+            Input::Crash { is_lost } => {
                 let crash = Crash {
                     at: CrashPoint::Now,
                     stay_down: true,
                     n: None,
-                    storage: Some(Storage::Lost),
+                    storage: is_lost.then_some(Storage::Lost),
                     message: None,
                     from: None,
                 };

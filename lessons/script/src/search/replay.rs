@@ -57,14 +57,14 @@ impl<'s, 'a> Replay<'s, 'a> {
 
     fn counterpart(&self, next: Move) -> Option<Move> {
         let [own, real] = &self.states;
+        let held = |position: u8| {
+            let request = self.own.network.held(own.held)[usize::from(position)];
+            let mut all = self.real.network.held(real.held).iter();
+            u8::try_from(all.position(|it| self.held.contains(&[request, *it]))?).ok()
+        };
         Some(match next {
-            Move::Deliver(position) => {
-                let request = self.own.network.held(own.held)[usize::from(position)];
-                let mut held = self.real.network.held(real.held).iter();
-                Move::Deliver(
-                    held.position(|it| self.held.contains(&[request, *it]))?.try_into().ok()?,
-                )
-            }
+            Move::Deliver(position) => Move::Deliver(held(position)?),
+            Move::Drop(position) => Move::Drop(held(position)?),
             Move::LoseRenewal { watchdog, is_last } => {
                 let lost = self.own.watchdogs(own)[usize::from(watchdog)];
                 let wanted = (self.clients[lost.client].into(), lost.node);

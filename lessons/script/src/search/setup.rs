@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use function::calls::Kind;
 use protocol::fence::Column;
 use protocol::ids::ObjectKind;
 use protocol::invariant::Field;
@@ -49,7 +50,11 @@ pub(super) fn system<'a>(
         && (renames_ids || !makes_random_ids);
     // The drafts of two providers can have the same ID.
     let n_providers = script.declarations.of_kind(ObjectKind::Provider).count();
-    let hides_drafts = renames_ids && n_providers == 1 && code.makes_request("create");
+    // A statement or a command could calculate with an ID.
+    let has_sql_or_cache =
+        code.model.objects.iter().any(|it| matches!(it.kind, Kind::Database | Kind::Cache));
+    let hides_drafts =
+        renames_ids && n_providers == 1 && code.makes_request("create") && !has_sql_or_cache;
 
     let mut state = State::default();
     let mut objects = Objects::new(nodes, hides_drafts);
@@ -72,9 +77,10 @@ pub(super) fn system<'a>(
         fault_kinds: script.searched_faults(variant),
         clients,
         objects,
+        database_node: nodes.iter().position(|node| Some(node) == code.database()),
         network: Network::new(),
         first: state,
-        deadlines: code.model.program.reads_clock().then(Default::default),
+        deadlines: code.model.has_deadlines().then(Default::default),
         skips_ms: Vec::new(),
         reductions,
         renamer: Renamer::new(&interpreters, has_symmetry),

@@ -1,5 +1,6 @@
 //! Writes a run as a script's steps. A step is one client's turn, with the fault that ends it.
 
+use protocol::ids::Label;
 use protocol::provider::Settlement;
 
 use super::system::{self, State, System};
@@ -34,13 +35,13 @@ struct Story<'s, 'a> {
     late: Vec<LateRequest>,
 }
 
-/// A request that the network has held, and then delivered.
+/// A request that the network holds, to deliver it later or to keep a transaction open.
 #[derive(Clone, Copy)]
 struct LateRequest {
     client: usize,
     verb: &'static str,
     is_duplicate: bool,
-    /// The positions of the moves that sent it and delivered it.
+    /// The positions of the moves that sent it, and that delivered or dropped it if any has.
     sent: usize,
     arrived: usize,
 }
@@ -79,23 +80,37 @@ pub(super) fn steps(system: &mut System<'_>, moves: &[Move]) -> Result<String, S
 /// Matches each delivery with the oldest such request, because a state doesn't know who sent one.
 /// `run` has the first state, and then the result of each move.
 fn late_requests(system: &System<'_>, moves: &[Move], run: &[system::Step]) -> Vec<LateRequest> {
+    let sent_at = |sent: usize, arrived: usize| match moves[sent] {
+        Move::Run(client, Some(mishap @ (Mishap::Timeout | Mishap::Duplicate))) => {
+            let (client, is_duplicate) = (client.into(), mishap == Mishap::Duplicate);
+            let (interpreter, job) = system.job(&run[sent].state, client);
+            let verb = interpreter.place(job)?.call;
+            Some(LateRequest { client, verb, is_duplicate, sent, arrived })
+        }
+        _ => None,
+    };
+    let is_unmatched = |late: &[LateRequest], sent: usize| late.iter().all(|it| it.sent != sent);
     let mut late: Vec<LateRequest> = Vec::new();
     for (arrived, next) in moves.iter().enumerate() {
-        let Move::Deliver(position) = next else { continue };
+        let (Move::Deliver(position) | Move::Drop(position)) = next else { continue };
         let request = system.network.held(run[arrived].state.held)[usize::from(*position)];
-        let unmatched = |sent: &usize| late.iter().all(|it| it.sent != *sent);
-        let found = (0..arrived).filter(unmatched).find_map(|sent| match moves[sent] {
-            Move::Run(client, Some(mishap @ (Mishap::Timeout | Mishap::Duplicate)))
-                if run[sent + 1].request == Some(request) =>
-            {
-                let (client, is_duplicate) = (client.into(), mishap == Mishap::Duplicate);
-                let (interpreter, job) = system.job(&run[sent].state, client);
-                let verb = interpreter.place(job)?.call;
-                Some(LateRequest { client, verb, is_duplicate, sent, arrived })
-            }
-            _ => None,
-        });
+        let senders = (0..arrived)
+            .filter(|it| is_unmatched(&late, *it) && run[it + 1].request == Some(request));
+        let mut all = senders.filter_map(|sent| sent_at(sent, arrived));
+        // A connection's number is used again, so an older request belonged to another transaction.
+        let found = if system.keeps_locks(&run[arrived].state, request) {
+            all.next_back()
+        } else {
+            all.next()
+        };
         late.extend(found);
+    }
+    for (sent, step) in run[1..].iter().enumerate() {
+        if is_unmatched(&late, sent)
+            && step.request.is_some_and(|it| system.keeps_locks(&step.state, it))
+        {
+            late.extend(sent_at(sent, usize::MAX));
+        }
     }
     late
 }
@@ -125,6 +140,16 @@ impl Story<'_, '_> {
                 let text = self.begin_line(client, before);
                 mishap.into_iter().for_each(|it| self.disturb(client, (position, it), before));
                 self.push(format!("{} next # {text}", self.system.name(client)));
+                if let Some(blocker) =
+                    self.system.blocker(after, client).filter(|_| mishap.is_none())
+                {
+                    let whose = if blocker == self.system.name(client) {
+                        "its own"
+                    } else {
+                        &format!("{blocker}'s")
+                    };
+                    return self.end_turn(&format!("waits for {whose} lock"));
+                }
                 let process = |state| self.system.job(state, client).1.process();
                 self.resending.retain(|other| *other != client);
                 self.resending.extend((process(before) == process(after)).then_some(client));
@@ -136,7 +161,16 @@ impl Story<'_, '_> {
                 let name = self.system.clients.interpreters[usize::from(client)].client.clone();
                 self.push(Command::Job(name, JobCommand::SlowPayment(settlement)).to_string());
             }
-            Move::Deliver(_) => self.deliver(position),
+            Move::Deliver(_) | Move::Drop(_) => {
+                self.release(position, matches!(next, Move::Drop(_)))
+            }
+            Move::Evict(node, key) => {
+                let cache = self.system.objects.get(before.objects[usize::from(node)]);
+                let (name, key) =
+                    (object(node), cache.cached_keys().nth(key.into()).map_or("", Label::as_str));
+                self.begin(None, format!("{name} evicts {key}"));
+                self.push(format!("evict {name} {key}"));
+            }
             Move::Crash(client) => {
                 let name = self.system.name(client.into());
                 self.fault(client.into(), "crashes", format!("crash {name}"));
@@ -197,7 +231,7 @@ impl Story<'_, '_> {
         if is_resuming {
             self.push(format!("resume {name}"));
         }
-        interpreter.place(job).map(|it| it.span.text(&interpreter.code.source)).unwrap_or_default()
+        interpreter.place(job).map(|it| it.text(&interpreter.code.source)).unwrap_or_default()
     }
 
     /// Sets the fault for the request of the move at `position`.
@@ -220,18 +254,19 @@ impl Story<'_, '_> {
         self.fault(client, &format!("{clause} its {verb} request"), command);
     }
 
-    fn deliver(&mut self, position: usize) {
+    fn release(&mut self, position: usize, is_dropped: bool) {
         let own = self.late.iter().find(|it| it.arrived == position && !it.is_prompt_duplicate());
         let Some(&LateRequest { client, verb, is_duplicate, sent, .. }) = own else { return };
         let is_older =
             |it: &&LateRequest| it.client == client && it.sent < sent && it.arrived > position;
         let (name, nth) = (self.system.name(client), self.late.iter().filter(is_older).count() + 1);
         let subject = if is_duplicate { "The duplicate of " } else { "" };
-        self.begin(None, format!("{subject}{name}'s {verb} request arrives late"));
-        let command = Command::DeliverRequest(
-            self.system.clients.interpreters[client].client.clone(),
-            nth as u64,
-        );
+        let (label, nth) = (self.system.clients.interpreters[client].client.clone(), nth as u64);
+        let (fate, command) = match is_dropped {
+            true => ("is lost, and its connection closes", Command::DropHeldRequest(label, nth)),
+            false => ("arrives late", Command::DeliverRequest(label, nth)),
+        };
+        self.begin(None, format!("{subject}{name}'s {verb} request {fate}"));
         self.push(command.to_string());
     }
 

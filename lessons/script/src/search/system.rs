@@ -1,10 +1,13 @@
 //! The states of a script's clients, objects and network together, and what each move does to them.
 
+use protocol::cache::CacheKey;
+use protocol::database::DatabaseReply;
 use protocol::fence::Column;
 use protocol::ids::ObjectKind;
 use protocol::invariant::{Field, StatedRule};
-use protocol::object::Request;
+use protocol::object::{Reply, Request};
 use protocol::provider::Settlement;
+use protocol::trace::Storage;
 
 use super::canonical::Renamer;
 use super::clients::{Clients, Input, LineRun, Transition};
@@ -81,9 +84,11 @@ pub(super) struct System<'a> {
     pub(super) fault_kinds: &'a [JobFault],
     pub(super) clients: Clients<'a>,
     pub(super) objects: Objects<'a>,
+    /// The position of the model's database among the objects.
+    pub(super) database_node: Option<usize>,
     pub(super) network: Network,
     pub(super) first: State,
-    /// `None` if no function reads the clock.
+    /// `None` if no function and no statement reads the clock.
     pub(super) deadlines: Option<KnownDeadlines>,
     /// The length of each [`Move::Skip`].
     pub(super) skips_ms: Vec<u64>,
@@ -151,9 +156,18 @@ impl<'a> System<'a> {
             Move::Deliver(position) => self.deliver(state, position.into())?,
             Move::Pause(spared) => Some(self.pause(state, spared)),
             Move::LoseLock(node) => Some(self.lose_lock(state, node.into())?),
-            Move::Down(node) => (self.is_needed(state, node.into())?)
-                .then_some(State { down: state.down | 1 << node, ..*state }),
-            Move::Restart(node) => Some(State { down: state.down & !(1 << node), ..*state }),
+            Move::Drop(position) => {
+                let mut after = self.without_held(state, position.into()).0;
+                self.close_connections(&mut after, None)?;
+                Some(after)
+            }
+            Move::Down(node) => self.take_down(state, node.into())?,
+            Move::Restart(node) => {
+                let mut after = State { down: state.down & !(1 << node), ..*state };
+                self.close_connections(&mut after, None)?;
+                Some(after)
+            }
+            Move::Evict(node, key) => self.evict(state, node.into(), key.into())?,
         };
         Ok(after.filter(|after| after != state).map(Step::from))
     }
@@ -175,6 +189,13 @@ impl<'a> System<'a> {
         let request = self.next_request(state, client)?;
         let input = match request {
             None if mishap.is_some() => return Ok(None),
+            // TCP delivers each statement of a connection once.
+            Some(request)
+                if mishap == Some(Mishap::Duplicate)
+                    && self.database_node == Some(self.objects.request(request).0) =>
+            {
+                return Ok(None);
+            }
             None if wakes_at_ms.is_none() => Input::Local,
             None => {
                 // The end of a sleep is a wait, in which overdue watchdogs renew their leases.
@@ -186,6 +207,10 @@ impl<'a> System<'a> {
         let Transition { next, line, has_retried } =
             self.clients.take(after.clients[client], input, state.now_ms, &self.objects)?;
         after.clients[client] = next;
+        // A failed assertion also ends a job in the middle of a transaction.
+        if matches!(input, Input::Exchange(_, None)) || self.has_ended(&after, client) {
+            self.close_connections(&mut after, Some(client))?;
+        }
         let retrying = has_retried.then_some(client);
         let has_looped = line.is_some_and(|it| it.repeated.is_some());
         Ok((has_retried || has_looped || after != resumed).then_some(Step {
@@ -229,7 +254,10 @@ impl<'a> System<'a> {
         let mut kept = Vec::with_capacity(requests.len());
         for request in requests {
             let object = state.objects[self.objects.request(request).0];
-            if !(self.reductions.drops_spent_requests && self.objects.is_spent(object, request)?) {
+            let is_spent = self.is_void(state, request)
+                || self.reductions.drops_spent_requests
+                    && self.objects.is_spent(object, request)?;
+            if !is_spent {
                 kept.push(request);
             }
         }
@@ -238,11 +266,20 @@ impl<'a> System<'a> {
 
     /// `None` unless the request changes its object, because it could as well have stayed in flight.
     fn deliver(&mut self, state: &State, position: usize) -> Result<Option<State>, String> {
+        let (mut after, request) = self.without_held(state, position);
+        let reply = self.send(&mut after, request, None)?.map(|it| self.objects.reply(it));
+        // A statement that has to wait takes effect as if it arrived later.
+        let waits = matches!(reply, Some(Reply::Database(DatabaseReply::Waiting { .. })));
+        let has_effect = !waits && after.objects != state.objects;
+        self.close_connections(&mut after, None)?;
+        Ok(has_effect.then_some(after))
+    }
+
+    /// The state without the request at this position among those in flight, and that request.
+    fn without_held(&mut self, state: &State, position: usize) -> (State, Id) {
         let mut held = self.network.held(state.held).to_vec();
         let request = held.remove(position);
-        let mut after = State { held: self.network.add(held), ..*state };
-        self.send(&mut after, request, None)?;
-        Ok((after.objects != state.objects).then_some(after))
+        (State { held: self.network.add(held), ..*state }, request)
     }
 
     fn pause(&self, state: &State, spared: u8) -> State {
@@ -261,6 +298,7 @@ impl<'a> System<'a> {
         let step = self.with_crash(Step::from(*state), state, client)?;
         // On its first line, a client has nothing to lose but its job or a random key.
         let matters = self.is_working(state, client)
+            || step.state.objects != state.objects
             || self.next_request(state, client)? != self.next_request(&step.state, client)?;
         Ok(matters.then_some(step))
     }
@@ -278,6 +316,7 @@ impl<'a> System<'a> {
             self.clients.take(state.clients[client], Input::Crash, state.now_ms, &self.objects)?;
         (step.state.clients[client], step.retrying) =
             (crashed.next, crashed.has_retried.then_some(client));
+        self.close_connections(&mut step.state, Some(client))?;
         Ok(step)
     }
 
@@ -301,9 +340,40 @@ impl<'a> System<'a> {
     fn lose_lock(&mut self, state: &State, node: usize) -> Result<State, String> {
         let (kind, mut after) = (self.objects.nodes[node].object_kind(), *state);
         if matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server)) && !state.is_down(node) {
-            after.objects[node] = self.objects.lose_storage(state.objects[node])?;
+            after.objects[node] = self.objects.crash(state.objects[node], Some(Storage::Lost))?;
         }
         Ok(after)
+    }
+
+    /// A database also loses its open transactions.
+    fn take_down(&mut self, state: &State, node: usize) -> Result<Option<State>, String> {
+        let is_database = self.database_node == Some(node);
+        if state.is_down(node)
+            || !(is_database && self.has_locks(state) || self.is_needed(state, node)?)
+        {
+            return Ok(None);
+        }
+        let mut after = State { down: state.down | 1 << node, ..*state };
+        if is_database {
+            after.objects[node] = self.objects.crash(state.objects[node], None)?;
+            after.held = self.hold(&after, self.network.held(state.held).to_vec())?;
+        }
+        Ok(Some(after))
+    }
+
+    /// An eviction could as well wait until a client is about to call the cache, unless a rule reads that,
+    /// or a request to it is in flight.
+    fn evict(&mut self, state: &State, node: usize, key: usize) -> Result<Option<State>, String> {
+        let to = &self.objects.nodes[node];
+        let is_noticed = self.rules.iter().flat_map(|rule| rule.fields()).any(|it| it.0 == *to)
+            || self.network.held(state.held).iter().any(|it| self.objects.request(*it).0 == node)
+            || self.is_needed(state, node)?;
+        let key = self.objects.get(state.objects[node]).cached_keys().nth(key).cloned();
+        let Some(key) = key.filter(|_| is_noticed && !state.is_down(node)) else { return Ok(None) };
+        let (mut after, request) = (*state, Request::EvictKey(CacheKey { key }));
+        let request = self.objects.add_request(to, request)?;
+        self.send(&mut after, request, None)?;
+        Ok(Some(after))
     }
 
     /// Whether a client or a watchdog is about to call the object. An outage goes unnoticed until then.

@@ -58,16 +58,24 @@ impl<'a> System<'a> {
         let derive = || {
             let open = (0..self.n_clients()).filter(|client| !self.has_ended(state, *client));
             let clients = Vec::from_iter(open.map(|client| self.job(state, client)));
-            deadlines_ms(&clients, &self.script.rules, &|it| self.value(state, it), state.now_ms)
+            let values = |field: &_| self.value(state, field);
+            let mut all = deadlines_ms(&clients, &self.script.rules, &values, state.now_ms);
+            if let Some(database) = self.database(state).filter(|_| !clients.is_empty()) {
+                let own = self.code.sql_deadlines_ms(database, START_MS + state.now_ms);
+                all.extend(own.into_iter().map(|at_ms| at_ms - START_MS));
+                all.sort_unstable();
+                all.dedup();
+            }
+            all
         };
         let key = (state.clients, state.objects, state.now_ms);
         known.borrow_mut().entry(key).or_insert_with(derive).clone()
     }
 
-    /// When the next payment succeeds or fails.
-    pub(super) fn settlement_ms(&self, state: &State) -> Option<u64> {
+    /// When a stored value next changes by itself.
+    pub(super) fn change_ms(&self, state: &State) -> Option<u64> {
         let objects = state.objects[..self.objects.nodes.len()].iter();
-        let all = objects.filter_map(|object| self.objects.get(*object).settlement_ms());
+        let all = objects.filter_map(|object| self.objects.get(*object).change_ms());
         all.map(|at_ms| at_ms.saturating_sub(START_MS)).min()
     }
 
@@ -126,7 +134,7 @@ impl<'a> System<'a> {
         Ok(true)
     }
 
-    /// When the next sleep ends, payment settles, or lock expires that no watchdog renews in time.
+    /// When the next sleep ends, value changes, or lock expires that no watchdog renews in time.
     fn next_event_ms(&self, state: &State) -> Option<u64> {
         let watchdogs = self.watchdogs(state);
         let expiry_ms = |node: usize| {
@@ -140,11 +148,7 @@ impl<'a> System<'a> {
         };
         let locks = (0..self.objects.nodes.len()).filter_map(expiry_ms);
         let sleeps = (0..self.n_clients()).filter_map(|it| self.job(state, it).1.wakes_at_ms);
-        locks
-            .chain(sleeps)
-            .chain(self.settlement_ms(state))
-            .filter(|at_ms| *at_ms > state.now_ms)
-            .min()
+        locks.chain(sleeps).chain(self.change_ms(state)).filter(|at_ms| *at_ms > state.now_ms).min()
     }
 
     fn key_expiry_ms(&self, state: &State) -> Option<u64> {

@@ -167,7 +167,8 @@ fn sweep_generated_models_get_the_same_verdict_in_node() {
     let opinions = assert_agreement(&cases);
 
     // Agreement says little unless the models use every feature, and end in every way.
-    for kind in Kind::VARIANTS {
+    // A database and a cache have a better oracle, in `tests/stores`.
+    for kind in Kind::VARIANTS.iter().filter(|it| !matches!(it, Kind::Database | Kind::Cache)) {
         for call in kind.calls() {
             let call = format!("{}.{}", <&str>::from(kind), call.name);
             assert!(opinions.iter().any(|it| it.calls.contains(&call)), "no run calls {call}");

@@ -38,13 +38,20 @@ fn activity(kind: ObjectKind) -> (&'static str, Vec<ObjectKind>) {
         ObjectKind::Acceptor => "A votes north transaction=rent",
         ObjectKind::Apiserver => "A elect kube ttl=1h",
         ObjectKind::Provider => "A charge stripe amount=49\nrule r stripe.charges <= 1",
+        ObjectKind::Database | ObjectKind::Cache => {
+            unreachable!("only a model's function calls one")
+        }
     };
     (lines, vec![kind])
 }
 
 #[test]
 fn an_invariant_holds_only_on_the_kinds_that_it_is_checked_on() {
-    for (lines, kinds) in ObjectKind::ALL.map(activity) {
+    for (lines, kinds) in ObjectKind::ALL
+        .into_iter()
+        .filter(|it| !matches!(it, ObjectKind::Database | ObjectKind::Cache))
+        .map(activity)
+    {
         let is_checked =
             |invariant: &Invariant| invariant.checked_kinds().iter().any(|one| kinds.contains(one));
         for invariant in Invariant::ALL {

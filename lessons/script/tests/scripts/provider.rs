@@ -61,7 +61,7 @@ fn commands_print_as_they_parse() {
         ("A create stripe $49", "amount=49"),
         ("A create stripe id=k", "not expected"),
         ("A charge stripe amount=49 token=1", "no fencing token"),
-        ("rules stripe guard=none", "a provider has no rules"),
+        ("rules stripe guard=none", "this kind has no rules"),
     ] {
         let problem = parse_command(&declarations, line).unwrap_err().problem;
         assert!(problem.contains(cause), "{line}: {problem}");

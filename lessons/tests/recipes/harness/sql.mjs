@@ -23,6 +23,9 @@ export function listing(slug, id) {
   return stripTypeScriptTypes(/^async function[^]*?^}/m.exec(source)[0]);
 }
 
+/** A code review's listing as JavaScript, without the marks on its lines. */
+export const withoutMarks = (code) => stripTypeScriptTypes(code.replace(/ \/\/ @\w+$/gm, ""));
+
 export const statementsOf = (text) => text.replace(/--.*$/gm, "").split(";").slice(0, -1);
 
 /** Compiles a printed function, with the fields of `scope` as its globals. */

@@ -2,7 +2,8 @@
 
 use super::{Checkers, Invariant};
 use crate::ids::ObjectKind::{
-    self, Account, Apiserver, Lease, Provider, Resource, Server, Shard, Transaction,
+    self, Account, Apiserver, Cache, Database, Lease, Provider, Resource, Server, Shard,
+    Transaction,
 };
 
 impl Invariant {
@@ -15,7 +16,7 @@ impl Invariant {
             | Self::NoLateGrant
             | Self::FirstComeFirstServed
             | Self::NoGrantToExpiredWaiter => &[Lease],
-            Self::StatedRules => &[Resource, Shard, Account, Provider],
+            Self::StatedRules => &[Resource, Shard, Account, Provider, Database, Cache],
             Self::OneHolder => &[Lease, Server, Apiserver],
             Self::EffectsInTokenOrder
             | Self::NoLostUpdate

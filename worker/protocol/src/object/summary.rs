@@ -2,6 +2,8 @@
 
 use super::{Reply, Request};
 use crate::apiserver::ApiserverReply;
+use crate::cache::{CacheKey, DeleteKey, ExpireKey};
+use crate::database::DatabaseReply;
 use crate::fence::{Claim, FenceReply, Modify, Read, RowStatement, Write, row_text};
 use crate::ids::{Amount, Name, NodeId};
 use crate::lease::{ForceRelease, LeaseReply, Release, Renew};
@@ -154,6 +156,22 @@ impl Request {
             Self::ConfirmDraft(confirm) => format!("confirm draft {}", confirm.draft),
             Self::RetrieveDraft(retrieve) => format!("retrieve draft {}", retrieve.draft),
             Self::CountEffects(count) => format!("count {}", count.action),
+            Self::CreateTables(_) => "CREATE TABLE".to_owned(),
+            Self::Begin(_) => "BEGIN".to_owned(),
+            Self::Query(execute) | Self::Execute(execute) => execute.statement.summary(),
+            Self::Commit(_) => "COMMIT".to_owned(),
+            Self::Rollback(_) => "ROLLBACK".to_owned(),
+            Self::Disconnect(_) => "disconnect".to_owned(),
+            Self::GetKey(CacheKey { key })
+            | Self::IncrementKey(CacheKey { key })
+            | Self::EvictKey(CacheKey { key })
+            | Self::DeleteKey(DeleteKey { key, .. })
+            | Self::ExpireKey(ExpireKey { key, .. }) => {
+                format!("{} {key}", self.operation().as_str().to_ascii_uppercase())
+            }
+            Self::SetKey(set) => {
+                format!("SET {}{}", set.key, if set.if_absent { " NX" } else { "" })
+            }
         }
     }
 }
@@ -234,6 +252,11 @@ impl Reply {
                 format!("retrieved · {}", status.as_str())
             }
             Self::Provider(ProviderReply::Unknown) => "unknown draft".to_owned(),
+            Self::Database(DatabaseReply::Applied) => "committed".to_owned(),
+            Self::Database(DatabaseReply::Waiting { blocker }) => {
+                format!("waiting · for {blocker}")
+            }
+            Self::Database(DatabaseReply::Failed { error }) => format!("failed · {}", error.code),
             _ => self.outcome().replace('_', " "),
         }
     }

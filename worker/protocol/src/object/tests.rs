@@ -129,9 +129,39 @@ fn requests() -> Vec<(Request, &'static str, &'static str)> {
     ]
 }
 
+fn store_requests() -> Vec<(Request, &'static str, &'static str)> {
+    let (end, key) = (r#"{"client":"A","transaction":1}"#, r#"{"key":"k"}"#);
+    let select =
+        r#"{"client":"A","statement":{"table":"t","action":{"select":{"locking":"wait"}}}}"#;
+    let delete = r#"{"client":"A","statement":{"table":"t","action":"delete"}}"#;
+    vec![
+        (
+            Request::CreateTables(body(r#"{"schema":{"tables":[]}}"#)),
+            "databases/create",
+            "CREATE TABLE",
+        ),
+        (Request::Begin(body(r#"{"client":"A"}"#)), "databases/begin", "BEGIN"),
+        (Request::Query(body(select)), "databases/query", "SELECT t FOR UPDATE"),
+        (Request::Execute(body(delete)), "databases/execute", "DELETE t"),
+        (Request::Commit(body(end)), "databases/commit", "COMMIT"),
+        (Request::Rollback(body(end)), "databases/rollback", "ROLLBACK"),
+        (Request::Disconnect(body(r#"{"client":"A"}"#)), "databases/disconnect", "disconnect"),
+        (Request::GetKey(body(key)), "caches/get", "GET k"),
+        (
+            Request::SetKey(body(r#"{"key":"k","value":"v","if_absent":true}"#)),
+            "caches/set",
+            "SET k NX",
+        ),
+        (Request::DeleteKey(body(key)), "caches/del", "DEL k"),
+        (Request::IncrementKey(body(key)), "caches/incr", "INCR k"),
+        (Request::ExpireKey(body(r#"{"key":"k","ttl_ms":5}"#)), "caches/expire", "EXPIRE k"),
+        (Request::EvictKey(body(key)), "caches/evict", "EVICT k"),
+    ]
+}
+
 #[test]
 fn every_request_has_one_path_and_one_state_machine() {
-    let requests = requests();
+    let requests = [requests(), store_requests()].concat();
     for (request, path, summary) in &requests {
         let operation = request.operation();
         assert_eq!(format!("{}/{}", request.kind().plural(), operation.as_str()), *path);

@@ -14,7 +14,7 @@ fn input(operation: &str, body: Json) -> ProviderInput {
 /// Restarts from the record, and handles one request.
 fn send(record: &mut ProviderRecord, now_ms: u64, operation: &str, body: Json) -> ProviderReply {
     let input = input(operation, body);
-    let (reply, _) = restore_and_step::<Provider>(record, ProviderRules {}, now_ms, input);
+    let (reply, _) = restore_and_step::<Provider>(record, NoRules {}, now_ms, input);
     let rows = record.to_rows();
     assert!(rows.iter().all(|table| table.is_sorted()), "{rows:?}");
     assert_eq!(ProviderRecord::from_rows(&rows).unwrap_or_default(), *record);
@@ -50,7 +50,7 @@ fn a_key_replays_the_first_result_until_a_day_after_its_first_use() {
     assert_eq!(record.next_expiry_ms(), Some(KEY_TTL_MS + 5));
     let retry = input("call", charge("k", 49));
     assert_eq!(
-        events_of::<Provider>(record.clone(), ProviderRules {}, KEY_TTL_MS + 5, retry),
+        events_of::<Provider>(record.clone(), NoRules {}, KEY_TTL_MS + 5, retry),
         "key_forgotten by keys_expire, effect_performed by once_per_key"
     );
     assert_eq!(send(record, KEY_TTL_MS + 5, "call", charge("k", 49)), Applied { count: 3 });
@@ -137,12 +137,12 @@ fn a_late_tick_settles_drafts_in_the_order_of_their_deadlines() {
     for (now_ms, draft, settlement) in [(1, 3, "succeeds"), (2, 2, "fails"), (3, 1, "succeeds")] {
         send(record, now_ms, "confirm", json!({"draft": draft, "settlement": settlement}));
     }
-    let provider = Provider::restore(Some(record.clone()), ProviderRules {});
+    let provider = Provider::restore(Some(record.clone()), NoRules {});
     assert_eq!(provider.next_deadline(), Some(PROCESSING_MS + 1));
     assert_eq!(
-        events_of::<Provider>(record.clone(), ProviderRules {}, KEY_TTL_MS, ProviderInput::Tick),
+        events_of::<Provider>(record.clone(), NoRules {}, KEY_TTL_MS, ProviderInput::Tick),
         "effect_performed by settlement, draft_failed by settlement, effect_performed by settlement"
     );
-    restore_and_step::<Provider>(record, ProviderRules {}, KEY_TTL_MS, ProviderInput::Tick);
+    restore_and_step::<Provider>(record, NoRules {}, KEY_TTL_MS, ProviderInput::Tick);
     assert_eq!(Vec::from_iter(record.drafts.iter().map(|it| it.count)), [Some(2), None, Some(1)]);
 }

@@ -3,6 +3,7 @@
 use core::fmt;
 
 use super::ObjectRecord;
+use crate::database::view_value;
 use crate::fence::{Column, FenceRecord};
 
 /// The field that counts a resource's writes, unless it has a key of that name.
@@ -54,12 +55,17 @@ pub fn count(number: u64) -> FieldValue {
 /// The value that a rule reads as this field. A row also has `exists`. `None` stands for no value, which
 /// includes a null, a row that doesn't exist, and an effect that has never happened.
 pub fn stored_column(record: &ObjectRecord, field: &str) -> Option<Column> {
-    if let ObjectRecord::Resource(FenceRecord { row: Some(row), .. }) = record {
-        match row.iter().find(|(name, _)| name.as_str() == field) {
-            Some((_, column)) => return Some(column.clone()).filter(|it| *it != Column::Null),
-            None if field == "exists" => return Some(Column::Boolean(true)),
-            None => {}
+    match record {
+        ObjectRecord::Resource(FenceRecord { row: Some(row), .. }) => {
+            match row.iter().find(|(name, _)| name.as_str() == field) {
+                Some((_, column)) => return Some(column.clone()).filter(|it| *it != Column::Null),
+                None if field == "exists" => return Some(Column::Boolean(true)),
+                None => {}
+            }
         }
+        ObjectRecord::Database(database) => return view_value(database, field),
+        ObjectRecord::Cache(cache) => return cache.field(field),
+        _ => {}
     }
     match record_field(record, field) {
         FieldValue::Number(0) if matches!(record, ObjectRecord::Provider(_)) => None,
@@ -143,6 +149,9 @@ pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
             }
         }
         ObjectRecord::Provider(provider) => FieldValue::Number(provider.field(field)),
+        ObjectRecord::Database(_) | ObjectRecord::Cache(_) => {
+            stored_column(record, field).as_ref().map_or(FieldValue::Nothing, FieldValue::from)
+        }
         ObjectRecord::Transaction(txn) => match field {
             "phase" => FieldValue::Word(txn.phase.as_str().to_owned()),
             "fence" => count(txn.fence),

@@ -175,7 +175,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The values can read no column, so only `target` knows the table.
-    fn rows(&mut self, insert: &ast::Insert, target: &Checker<'a>) -> Parsed<Vec<Vec<Assignment>>> {
+    fn rows(&mut self, insert: &ast::Insert, target: &Self) -> Parsed<Vec<Vec<Assignment>>> {
         let values = match insert.source.as_deref() {
             None => return Ok(vec![Vec::new()]),
             Some(ast::Query { with: None, body, .. }) if let SetExpr::Values(values) = &**body => {

@@ -168,8 +168,8 @@ fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<
     let mut nodes = Vec::new();
     for object in objects.filter(|object| !has_left(object)) {
         let place = match object.kind {
-            Lease | Server | Apiserver => (1, 0),
-            Resource | Shard => (2, 0),
+            Lease | Server | Apiserver | Cache => (1, 0),
+            Resource | Shard | Database => (2, 0),
             Transaction | Account | Acceptor => (3, place_in_transfers(object, snapshot)),
             Provider => (3, usize::MAX),
         };

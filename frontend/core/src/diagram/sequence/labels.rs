@@ -69,6 +69,7 @@ pub(crate) fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str
     let took_ms = row.took_ms.filter(|_| arrow.part == Part::Request);
     match (took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
         (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
+        (Some(took), Some(ObjectKind::Database)) => Some(("duration", format!("open for {took}"))),
         (Some(took), _) => Some(("duration", format!("held for {took}"))),
         (None, _) => row.begins_doubt.then(|| ("duration doubt", "in doubt".to_owned())),
     }
@@ -109,7 +110,7 @@ fn derived(row: &Row<'_>, snapshot: &Snapshot) -> String {
 fn message(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
     match arrow.call.sent.kind.message_params() {
         Some(params) => object_message(&arrow.call, params, snapshot),
-        None => client_request(&arrow.call, arrow.legs[0].result, snapshot),
+        None => client_request(&arrow.call, &arrow.legs[0], snapshot),
     }
 }
 
@@ -260,7 +261,11 @@ fn response(Arrow { call, legs, .. }: &Arrow<'_>, took_ms: Option<u64>, names: &
     if legs.len() > 1 { format!("{label} ×{}", legs.len()) } else { label }
 }
 
-fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snapshot) -> String {
+fn client_request(
+    call: &Call<'_>,
+    Leg { to, result, .. }: &Leg<'_>,
+    snapshot: &Snapshot,
+) -> String {
     use TraceKind::*;
     let result = result.map(|result| &result.kind);
     let (summary, params) = match &call.sent.kind {
@@ -284,6 +289,7 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
         _ => value,
     };
     match (call.operation, result) {
+        _ if to.object_kind() == Some(ObjectKind::Cache) => summary,
         (Verb::Write, _) => match key.zip(value) {
             Some((key, value)) => with_token(&format!(
                 "write {}",

@@ -147,7 +147,8 @@ impl<'a> Context<'a, '_> {
             {
                 Tone::Fault
             }
-            kind if kind.is_settlement() => Tone::Plain,
+            KeyRemoved { is_eviction: true, .. } => Tone::Fault,
+            kind if kind.facts().is_spontaneous => Tone::Plain,
             HoldCommitted { .. } if !is_result => Tone::Held,
             HoldAborted { .. } if trip.is_none() => return Some(routine()),
             LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => Tone::Plain,

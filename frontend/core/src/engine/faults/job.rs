@@ -26,6 +26,7 @@ fn running<'a>(lab: &Lab<'a>) -> Vec<Place<'a>> {
 fn long_wait_ms(lab: &Lab<'_>) -> u64 {
     let ttls_ms = lab.log.slice(0..lab.log.len()).filter_map(|event| match event.kind {
         TraceKind::LeaseGranted { ttl_ms, .. } | TraceKind::Locked { ttl_ms, .. } => Some(ttl_ms),
+        TraceKind::KeyChanged { ttl_ms, .. } => ttl_ms,
         _ => None,
     });
     let stated_ms = lab.script.code(lab.variant).map(|code| code.longest_ttl_ms());

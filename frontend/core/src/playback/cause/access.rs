@@ -3,6 +3,7 @@
 use protocol::fence::Columns;
 use protocol::ids::{Label, Name};
 use protocol::trace::TraceKind::{self, *};
+use sql::{ChangeKind, RowChange, RowId};
 
 use crate::playback::{Playback, is_storage_loss};
 
@@ -16,6 +17,10 @@ pub(super) enum Subject<'a> {
     Draft(u64),
     /// An account's part in a transaction.
     Hold(&'a Name),
+    /// Which of a table's rows match a statement.
+    Table(&'a str),
+    /// One row of a table, or one of its columns.
+    Cell(&'a str, RowId, Option<&'a Label>),
 }
 
 impl<'a> Subject<'a> {
@@ -35,8 +40,29 @@ impl<'a> Subject<'a> {
             PrepareRefused { transaction, .. } | DecisionRefused { transaction, .. } => {
                 Self::Hold(transaction)
             }
+            StatementExecuted { statement, result, found, .. } => {
+                match (statement.table.as_deref()?, &found[..]) {
+                    (table, [row]) if !statement.is_aggregate => Self::Cell(
+                        table,
+                        *row,
+                        field.filter(|it| result.columns.iter().any(|own| own == it.as_str())),
+                    ),
+                    (table, _) => Self::Table(table),
+                }
+            }
+            KeyChanged { key, .. } => Self::Value(key),
             _ => Self::Value(event.facts().key.filter(|_| !event.is_update())?),
         })
+    }
+
+    /// What it is called, unless that is its object's name.
+    pub(super) fn name(self) -> Option<Label> {
+        match self {
+            Self::Value(name) => Some(name.clone()),
+            Self::Cell(table, _, Some(column)) => format!("{table}.{column}").try_into().ok(),
+            Self::Table(table) | Self::Cell(table, ..) => table.try_into().ok(),
+            Self::Row | Self::Draft(_) | Self::Hold(_) => None,
+        }
     }
 
     /// Whether an event at the same object changes it.
@@ -53,6 +79,14 @@ impl<'a> Subject<'a> {
                 | DraftProcessing { draft, .. }
                 | DraftFailed { draft },
             ) => own == *draft,
+            (Self::Table(own), _) if committed(event).iter().any(|it| it.table == own) => true,
+            (Self::Cell(_, row, column), _)
+                if let Some(write) = committed(event).iter().find(|it| it.row == row) =>
+            {
+                let is_written =
+                    |own: &Label| write.values.iter().any(|(name, _)| name == own.as_str());
+                write.change != ChangeKind::Update || column.is_none_or(is_written)
+            }
             (Self::Hold(own), _) if changed_hold(event) == Some(own) => true,
             (Self::Value(own), _) if written(event).contains(own) => true,
             _ => is_storage_loss(event),
@@ -71,10 +105,27 @@ pub(super) fn changed_hold(event: &TraceKind) -> Option<&Name> {
     }
 }
 
-/// The keys, columns or action that an update names.
+/// What an event has committed to a database.
+fn committed(event: &TraceKind) -> &[RowChange] {
+    match event {
+        StatementExecuted { writes, .. } | TransactionCommitted { writes, .. }
+            if event.is_update() =>
+        {
+            writes
+        }
+        _ => &[],
+    }
+}
+
+/// The keys, columns, queries or action that an update names.
 pub(super) fn written(event: &TraceKind) -> Vec<Label> {
     match event {
         _ if let Some(key) = event.facts().key.filter(|_| event.is_update()) => vec![key.clone()],
+        StatementExecuted { views, .. } | TransactionCommitted { views, .. }
+            if event.is_update() =>
+        {
+            views.clone()
+        }
         RowModified { before: Some(before), after: None, .. } => before.keys().cloned().collect(),
         _ => event.stored_columns().unwrap_or_default().into_keys().collect(),
     }

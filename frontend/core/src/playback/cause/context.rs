@@ -55,6 +55,20 @@ impl Walk<'_> {
         }
     }
 
+    /// Adds the expiry or the eviction of each key that the cause has both before and after.
+    pub(super) fn lost_keys(&mut self, context: &[Link]) {
+        let log = self.log;
+        let links = self.flaws.iter().flat_map(|flaw| &flaw.links).chain(context);
+        let events = Vec::from_iter(links.map(|link| link.index));
+        for at in self.start..self.end {
+            let TraceKind::KeyRemoved { key, .. } = &log.at(at).kind else { continue };
+            let mut own = events.iter().filter(|it| log.at(**it).kind.facts().key == Some(key));
+            if own.clone().any(|it| *it < at) && own.any(|it| *it > at) {
+                self.add(at, LinkKind::Update);
+            }
+        }
+    }
+
     /// Adds each pause that falls between two of a client's requests, if the cause goes on during it.
     pub(super) fn pauses(&mut self, context: &[Link]) {
         let log = self.log;

@@ -79,13 +79,7 @@ impl Diagnosis<'_> {
                     (capitalize(&self.check(read, check)?), own(used), step(read));
                 format!("{check} let {used} through, although the {read} was up to date")
             }
-            FlawKind::Early { read } => {
-                let (value, client) = (self.value(read), voice.client(read));
-                format!(
-                    "{} came before {value} changed, and {client} never looked again",
-                    own(read)
-                )
-            }
+            FlawKind::Early { read } => self.early(read),
             FlawKind::Blind { write, .. } => {
                 let write = own(write);
                 format!(
@@ -172,7 +166,11 @@ impl Diagnosis<'_> {
         {
             return Some(format!("{own} was based on an outdated read of {}", dollars(*value)));
         }
-        let changer = log.trip(change).map_or("a crash".to_owned(), |_| voice.actor(change));
+        let changer = match log.at(change).kind {
+            TraceKind::KeyRemoved { is_eviction: true, .. } => "an eviction".to_owned(),
+            TraceKind::KeyRemoved { .. } => "its expiry".to_owned(),
+            _ => log.trip(change).map_or("a crash".to_owned(), |_| voice.actor(change)),
+        };
         let (changed, step) = (format!("{changer} changed {}", self.value(read)), self.step(read));
         let late = trip.filter(|it| it.message.sent < change && log.at(used).kind.is_update());
         Some(match (late, line.and_then(|line| self.check(read, line))) {
@@ -188,6 +186,22 @@ impl Diagnosis<'_> {
             }
             _ => format!("{own} was based on its {step}, but {changed} in between"),
         })
+    }
+
+    fn early(&self, read: usize) -> String {
+        let (log, value, own) = (self.voice.log, self.value(read), self.own(read));
+        let (node, key) = (&log.at(read).node, log.at(read).kind.facts().key);
+        let mut later = (read + 1..log.len()).map(|index| log.at(index));
+        let change =
+            later.find(|it| it.node == *node && it.kind.is_update() && it.kind.facts().key == key);
+        if let Some(TraceKind::KeyRemoved { is_eviction, .. }) = change.map(|it| &it.kind) {
+            let verb = if *is_eviction { "was evicted" } else { "expired" };
+            return format!(
+                "Key {value} {verb} after {own}, and then looked as if it had never been set"
+            );
+        }
+        let client = self.voice.client(read);
+        format!("{own} came before {value} changed, and {client} never looked again")
     }
 
     fn shared(&self, other: usize, done: usize, read: usize) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Words one request, in its author's names and with its line.
 
 use protocol::fence::{Change, Column, Columns, Filter};
-use protocol::ids::{Label, NodeId};
+use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::provider::CHARGE;
 use protocol::shard::Op;
 use protocol::trace::TraceKind::{self, *};
@@ -9,8 +9,9 @@ use protocol::trace::field::record_field;
 use protocol::trace::{Basis, Verb};
 
 use super::sender;
+use crate::playback::trip::Message;
 use crate::playback::{Code, Names, Playback};
-use crate::wording::{dollars, key_or_draft, list, literal, message_name, signed_dollars};
+use crate::wording::{dollars, key_or_draft, list, literal, message_name, signed_dollars, stores};
 
 #[derive(Clone, Copy)]
 pub(super) struct Voice<'a> {
@@ -85,7 +86,9 @@ impl<'a> Voice<'a> {
 
     /// What the request behind the event at `index` is called.
     pub(super) fn noun(self, index: usize) -> &'a str {
-        match self.log.trip(index).map(|trip| &trip.message.operation) {
+        let message = self.log.trip(index).map(|trip| &trip.message);
+        match message.map(|message| &message.operation) {
+            Some(_) if let Some(keyword) = message.and_then(|it| self.keyword(it)) => keyword,
             Some(Verb::Apply) => "update",
             Some(Verb::Select) => "read",
             Some(Verb::Modify) => "write",
@@ -98,6 +101,15 @@ impl<'a> Voice<'a> {
             None | Some(Verb::Create) => "request",
             Some(other) => other.as_str(),
         }
+    }
+
+    /// The first word of a request to a database or a cache: `SELECT`.
+    fn keyword(self, message: &Message) -> Option<&'a str> {
+        let RequestSent { summary, .. } = &self.log.at(message.sent).kind else { return None };
+        let is_store =
+            matches!(message.to.object_kind()?, ObjectKind::Database | ObjectKind::Cache);
+        let keyword = summary.split(' ').next().filter(|word| *word != "advisory");
+        is_store.then(|| keyword.unwrap_or(summary))
     }
 
     /// The subject and the predicate for what an object did at `index`. A read names only this `column`.
@@ -188,6 +200,36 @@ impl<'a> Voice<'a> {
             HoldAborted { .. } | TombstoneLeft { .. } if self.basis(index).is_some() => {
                 format!("aborted at {object}")
             }
+            StatementExecuted { writes, .. } | TransactionCommitted { writes, .. }
+                if !writes.is_empty() =>
+            {
+                let verb = if matches!(event.kind, TransactionCommitted { .. }) {
+                    "committed"
+                } else {
+                    wrote
+                };
+                format!("{verb} {}", stores::written(writes))
+            }
+            StatementExecuted { statement, result, .. } => {
+                let (found, table) = (stores::found(statement, result), statement.table.as_deref());
+                let verb = if statement.is_write { "changed" } else { "found" };
+                table.map_or(format!("got {found}"), |it| {
+                    format!("{verb} {found} in `{}`", literal(it))
+                })
+            }
+            KeyRemoved { key, is_eviction } => {
+                let fate = if *is_eviction { "was evicted" } else { "expired" };
+                return (format!("key `{key}`"), fate.to_owned());
+            }
+            KeyChanged { key, value: None, .. } => format!("deleted key `{key}`"),
+            KeyChanged { operation: Verb::Expire, key, .. } => format!("gave key `{key}` a TTL"),
+            KeyChanged { key, value: Some(value), .. } => {
+                format!("{wrote} {}", stores::entry(key.as_str(), value))
+            }
+            KeyRead { key, value } | KeyUnchanged { key, value, .. } => match value {
+                Some(value) => format!("found {}", stores::entry(key.as_str(), value)),
+                None => format!("found no key `{key}`"),
+            },
             LeaseRenewed { .. } => "renewed its lease".to_owned(),
             _ => format!("sent its {} to {object}", self.noun(index)),
         };
@@ -209,6 +251,7 @@ impl<'a> Voice<'a> {
                     self.names.column(node, column, value)
                 )
             }
+            (StatementFailed { error, .. }, _) => format!(" ({})", stores::error_name(error)),
             (_, Code::Exists) => " because the row existed".to_owned(),
             (_, Code::NotFound) => " because the row was missing".to_owned(),
             (_, Code::Changed) => " for its old version".to_owned(),

@@ -3,7 +3,7 @@
 //! A function logs those. For any other client, they are its latest reads.
 
 use protocol::fence::Change;
-use protocol::ids::NodeId;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{Basis, Dependency, JobState, JobTurn, TraceKind, Verb};
 
 use super::access::{Subject, changed_hold, written};
@@ -190,7 +190,10 @@ impl<'a> Requests<'a> {
         match &event.kind {
             TraceKind::RequestSent { to, operation: verb, basis, .. } => {
                 let (attempt, basis) = (self.attempt_of(&event.node), basis.as_deref());
-                let inputs = basis.map(|it| self.inputs(log, attempt, it)).unwrap_or_default();
+                let mut inputs = basis.map(|it| self.inputs(log, attempt, it)).unwrap_or_default();
+                if *verb == Verb::Commit && to.object_kind() == Some(ObjectKind::Database) {
+                    inputs = self.transaction_inputs(attempt, inputs);
+                }
                 let (line, own) = (basis.map(|it| it.line), &mut self.attempts[attempt]);
                 own.open = line.map(|_| self.all.len()).or(own.open);
                 let (client, results, is_answered) = (&event.node, Vec::new(), false);
@@ -248,6 +251,17 @@ impl<'a> Requests<'a> {
         }
     }
 
+    /// A commit's `own` inputs, and those of the writes that it makes visible.
+    fn transaction_inputs(&self, attempt: usize, mut own: Vec<Input<'a>>) -> Vec<Input<'a>> {
+        let statements = self.of_attempt(attempt).rev().take_while(|it| *it.verb != Verb::Begin);
+        for input in statements.filter(|it| *it.verb == Verb::Execute).flat_map(|it| &it.inputs) {
+            if !own.contains(input) {
+                own.insert(own.partition_point(|it| it.read <= input.read), *input);
+            }
+        }
+        own
+    }
+
     /// The position of the client's current attempt.
     fn attempt_of(&mut self, client: &'a NodeId) -> usize {
         let latest = self.attempts.iter().rposition(|it| it.client == client);
@@ -278,8 +292,9 @@ impl<'a> Requests<'a> {
 }
 
 fn is_update(verb: &Verb) -> bool {
-    use Verb::{Abort, Apply, Call, Commit, Confirm, Modify, Prepare, Write};
+    use Verb::*;
     matches!(verb, Write | Modify | Apply | Call | Confirm | Prepare | Commit | Abort)
+        || matches!(verb, Execute | Set | Del | Incr | Expire)
 }
 
 /// Where a client stood at the event `index`. `None` before its first request, and during any other.
@@ -299,8 +314,25 @@ pub(super) fn next_step<'a>(
 /// Whether a client's next call can change a stored value.
 pub(super) fn is_update_next(state: &JobState) -> bool {
     let updates = [
-        "write", "add", "insert", "delete", "set", "charge", "call", "confirm", "prepare",
-        "commit", "abort",
+        "write",
+        "add",
+        "insert",
+        "delete",
+        "set",
+        "charge",
+        "call",
+        "confirm",
+        "prepare",
+        "commit",
+        "abort",
+        "INSERT",
+        "UPDATE",
+        "DELETE",
+        "COMMIT",
+        "del",
+        "delIfEqual",
+        "incr",
+        "expire",
     ];
     state.call.as_ref().is_some_and(|call| updates.contains(&call.as_str()))
 }

@@ -1,7 +1,7 @@
 //! Finds where a missing response or a crash stopped an attempt halfway, and what its client did next.
 
 use protocol::provider::DraftStatus;
-use protocol::trace::{JobTurn, TraceKind};
+use protocol::trace::{Code, JobTurn, TraceKind};
 
 use super::access::origin;
 use super::requests::{Request, Requests, next_step};
@@ -150,7 +150,13 @@ impl<'a> Walk<'a> {
                 && !self.repeats_work(request.attempt);
         };
         let is_late = effect > Some(next.sent);
-        !is_late && effect.and(next.effect(log)).is_none() && !self.repeats_work(request.attempt)
+        // A retry that meets its own earlier write can't tell that from another client's.
+        let is_unchanged = |at: &usize| log.at(*at).kind.facts().outcome == Some(&Code::Unchanged);
+        let is_misled = effect.is_some() && next.results.iter().any(is_unchanged);
+        !is_late
+            && !is_misled
+            && effect.and(next.effect(log)).is_none()
+            && !self.repeats_work(request.attempt)
     }
 
     /// Whether a crash has left work undone, or has led to work being done twice.

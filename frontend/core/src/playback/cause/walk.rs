@@ -9,7 +9,7 @@ use std::rc::Rc;
 use protocol::fence::Change;
 use protocol::trace::TraceKind;
 
-use super::access::{Subject, origin, written};
+use super::access::{origin, written};
 use super::requests::{Input, Requests, Skip, is_update_next, next_step};
 use super::{Cause, Flaw, FlawKind, Link, LinkKind};
 use crate::playback::{Playback, is_storage_loss};
@@ -87,6 +87,7 @@ impl<'a> Walk<'a> {
         let context = if self.has_rule { self.context() } else { Vec::new() };
         if !self.flaws.is_empty() {
             self.restarts();
+            self.lost_keys(&context);
             self.pauses(&context);
             self.waits(&context);
         }
@@ -372,8 +373,6 @@ impl<'a> From<&Skip<'a>> for Use<'a> {
 
 impl Input<'_> {
     pub(super) fn link(&self) -> Link {
-        let column =
-            if let Subject::Value(name) = self.subject { Some(name.clone()) } else { None };
-        Link { index: self.read, kind: LinkKind::Read(column) }
+        Link { index: self.read, kind: LinkKind::Read(self.subject.name()) }
     }
 }

@@ -59,7 +59,9 @@ fn value(
         || names.is_state(key.as_str());
     let is_charged = kind == Some(ObjectKind::Provider) && key.as_str() == CHARGED;
     match (value.clone().or(starts_at_zero.then_some(Column::Number(0))), names.role(object)) {
-        (None, _) if names.is_row(object) => format!("`{name}` is null"),
+        (None, _) if names.is_row(object) || kind == Some(ObjectKind::Database) => {
+            format!("`{name}` is null")
+        }
         (None, _) => format!("`{name}` has no value"),
         (Some(Column::Number(amount)), Some(role)) if is_charged => {
             format!("{role} has charged {}", dollars(amount))

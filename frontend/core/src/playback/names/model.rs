@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use function::calls::Kind;
+use function::calls::{HAS_TTL, Kind};
 use protocol::fence::Column;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::field::IN_DOUBT;
@@ -17,6 +17,8 @@ pub(super) struct ModelNames {
     objects: Vec<(NodeId, Kind, String)>,
     /// For each client, the index by which the log names a line, and that line's number.
     lines: Vec<(Label, Vec<(usize, usize)>)>,
+    /// The name and the text of each query in a rule.
+    views: Vec<(String, String)>,
 }
 
 impl Names {
@@ -31,7 +33,13 @@ impl Names {
         });
         let objects = code.model.objects.iter().zip(&code.nodes).filter(|_| !code.is_converted());
         let objects = objects.map(|(it, node)| (node.clone(), it.kind, it.name.clone()));
-        self.model = Arc::new(ModelNames { objects: objects.collect(), lines: lines.collect() });
+        let sql = &code.model.sql;
+        let views = sql.setup.schema.views.iter().map(|it| it.name.clone()).zip(sql.views.clone());
+        self.model = Arc::new(ModelNames {
+            objects: objects.collect(),
+            lines: lines.collect(),
+            views: views.collect(),
+        });
         self.uses_roles &= script.lines_above_file.is_none();
     }
 
@@ -41,9 +49,15 @@ impl Names {
         lines.iter().find(|(own, _)| *own == line).map(|(_, number)| *number)
     }
 
-    /// A value as a rule names it: `invoice.status`.
+    /// A value as a rule names it: `invoice.status`, a query, or a cache's key.
     pub(crate) fn field(&self, object: &NodeId, key: &Label) -> String {
-        format!("{}.{key}", self.identifier(object))
+        let view = self.model.views.iter().find(|(name, _)| name == key.as_str());
+        match (object.object_kind(), key.as_str().strip_suffix(HAS_TTL)) {
+            (Some(ObjectKind::Database), _) if let Some((_, query)) = view => literal(query),
+            (Some(ObjectKind::Cache), Some(key)) => format!("hasTtl(\"{key}\")"),
+            (Some(ObjectKind::Database | ObjectKind::Cache), _) => key.to_string(),
+            _ => format!("{}.{key}", self.identifier(object)),
+        }
     }
 
     /// A stored value, for a sentence. Outside a lesson, a row or a counter has no unit, so it gets no dollar sign.
@@ -59,7 +73,8 @@ impl Names {
             }
             Column::Number(number)
                 if self.object(object).is_none_or(|it| it.1 == Kind::Resource)
-                    || self.role(object).is_some() =>
+                    || self.role(object).is_some()
+                        && object.object_kind() != Some(ObjectKind::Database) =>
             {
                 with_times(&self.stored_value(key.as_str(), number))
             }

@@ -58,7 +58,6 @@ pub(super) const VARIANTS: &[Exemption] = &[
             "a-transfer-under-a-lease named",
             "before-the-first-write versions",
             "before-the-first-write-short claimed",
-            "do-you-need-a-lock lock-free",
             "the-coordinator-dies saga",
             "two-accounts-one-decision written",
         ],

@@ -311,6 +311,26 @@ fn a_presented_scenario_keeps_its_file_around_the_typed_fix() {
 }
 
 #[test]
+fn each_rejected_review_fails_until_it_has_the_fix_that_its_answer_names() {
+    let lesson = COURSE.lessons.iter().find(|it| it.entry.slug == "do-you-need-a-lock").unwrap();
+    let lock_room = "await tx`SELECT id FROM rooms WHERE id = ${room} FOR UPDATE`; const clashes";
+    for (step, fix) in [
+        ("report", ("30 seconds", "15 minutes")),
+        ("email", ("SET token =", "SET sent = true, token =")),
+        ("redis", ("${units + n}", "units + ${n}")),
+        ("booking", ("const clashes", lock_room)),
+    ] {
+        let review = lesson.focus.iter().find(|it| it.step == step).unwrap().pull_request.as_ref();
+        let repair = Repair::of_scenario(review.unwrap().model.as_ref().unwrap()).unwrap();
+        assert!(judge(&repair, &repair.editor.starter).has_failed(), "{step}");
+        assert!(judge(&repair, &replaced(&repair.editor.starter, &[fix])).is_won(), "{step}");
+        let idle =
+            repair.editor.starter.replacen(") {\n  ", ") {\n  await sleep(1); return;\n  ", 1);
+        assert!(judge(&repair, &idle).has_failed(), "{step}");
+    }
+}
+
+#[test]
 fn a_client_that_keeps_starting_over_is_told_which_line_throws() {
     for (id, edit, (call, code)) in [
         ("double-refund", (", operation }", " }"), ("ledger.write", "conflict")),

@@ -5,7 +5,7 @@ use serde_json::Value as Json;
 use super::{code_list, entries, items, text};
 
 /// Lists of fields or allowed values that are longer than this are left to the OpenAPI document.
-const LIST_MAX: usize = 10;
+const LIST_MAX: usize = 11;
 
 /// The OpenAPI document, used to resolve references.
 pub(super) struct Schemas<'a>(pub(super) &'a Json);
@@ -57,6 +57,7 @@ impl Schemas<'_> {
         let name = text(&schema["$ref"]).trim_start_matches("#/components/schemas/");
         match text(schema["type"].get(0).unwrap_or(&schema["type"])) {
             _ if ["Name", "Label"].contains(&name) => name.to_lowercase(),
+            _ if name == "Datum" => "value".to_owned(),
             "array" => format!("array of {}", self.type_name(&schema["items"])),
             "integer" => match (schema["minimum"].as_i64(), schema["maximum"].as_i64()) {
                 (Some(min), Some(max)) if max < i32::MAX.into() => {

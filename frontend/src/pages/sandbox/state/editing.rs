@@ -7,10 +7,13 @@ use frontend_core::session::machine::Intent;
 use frontend_core::workbench::findings::{Findings, adopted, split_found};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use script::compiler::lacks_sql;
 use script::{Script, Step, amend};
+use wasm_bindgen_futures::spawn_local;
 
 use super::{SandboxState, linked_run, opens_on_search};
 use crate::browser::documents::library;
+use crate::compiler;
 use crate::sharing::initial_scenario::InitialScenario;
 
 /// How long the typing must rest before the text is checked and searched.
@@ -45,7 +48,26 @@ impl SandboxState {
         if part == Part::Run {
             self.prefers_found.set(false);
         }
-        self.rest_timer.set_value(Some(Timeout::new(REST_MS, move || self.settle())));
+        let rest =
+            move || self.with_sql(self.document.text.get_untracked(), move |_| self.settle());
+        self.rest_timer.set_value(Some(Timeout::new(REST_MS, rest)));
+    }
+
+    /// Passes on a text at once, or else after loading the parser for its SQL, if the page is still open.
+    pub(in crate::pages::sandbox) fn with_sql(
+        self,
+        text: String,
+        then: impl FnOnce(String) + 'static,
+    ) {
+        if !lacks_sql(&text) {
+            return then(text);
+        }
+        spawn_local(async move {
+            compiler::load_for(&text).await;
+            if !self.settled.is_disposed() {
+                then(text);
+            }
+        });
     }
 
     fn hides_own_steps(self) -> bool {

@@ -32,6 +32,7 @@ open_enum! {
         Duplicate = "duplicate",
         Exhausted = "exhausted",
         Exists = "exists",
+        Failed = "failed",
         Fenced = "fenced",
         Forgotten = "forgotten",
         Found = "found",
@@ -64,18 +65,22 @@ open_enum! {
         Resolved = "resolved",
         Resolving = "resolving",
         Retrieved = "retrieved",
+        RolledBack = "rolled_back",
         Sealed = "sealed",
         Selected = "selected",
+        Started = "started",
         StorageLost = "storage_lost",
         Stored = "stored",
         Taken = "taken",
         Timeout = "timeout",
         TooManyIds = "too_many_ids",
+        Unchanged = "unchanged",
         Unknown = "unknown",
         Unlocked = "unlocked",
         Unmatched = "unmatched",
         Value = "value",
         VersionNeeded = "version_needed",
+        Waiting = "waiting",
         WrittenOff = "written_off",
         WrongEpoch = "wrong_epoch",
         // Why a participant or an acceptor rejected a message.
@@ -151,6 +156,9 @@ impl Code {
                 | Retrieved
                 | Processing
                 | Prepared
+                | Started
+                | Unchanged
+                | RolledBack
         )
     }
 

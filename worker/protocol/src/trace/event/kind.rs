@@ -16,6 +16,8 @@ mod acceptor;
 mod server;
 mod apiserver;
 mod provider;
+mod database;
+mod cache;
 mod message;
 mod host;
 mod lab;
@@ -28,6 +30,7 @@ use super::{
     MessageParams, Note, RequestParams, Role, Storage, Verb,
 };
 use crate::control::Fault;
+use crate::database::{LoggedStatement, RollbackCause};
 use crate::fence::{Columns, Filter, RowStatement};
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use crate::invariant::StatedRule;
@@ -80,7 +83,7 @@ macro_rules! define {
 }
 
 define! {
-    [client lease resource shard account coordinator acceptor server apiserver provider message host lab]
+    [client lease resource shard account coordinator acceptor server apiserver provider database cache message host lab]
 }
 
 impl TraceKind {

@@ -127,6 +127,33 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             "{client}'s filters were true. {} checked them and changed the row in one atomic step.",
             capitalize(&node)
         ),
+        TransactionBegun { .. } => format!(
+            "{client} began a transaction, which locks nothing yet. Other clients can still commit \
+             between its statements."
+        ),
+        StatementExecuted { statement, .. } if statement.is_write => format!(
+            "{client}'s statement locked each row that it found, and checked its `WHERE` again before \
+             writing. Other clients see a write only once it is committed."
+        ),
+        StatementExecuted { .. } => format!(
+            "{client} saw what was committed, and its own writes. Only a lock, such as that of `FOR \
+             UPDATE`, keeps the result true until the transaction ends."
+        ),
+        StatementBlocked { .. } => format!(
+            "Another transaction has a lock that {client}'s statement needs, and keeps it until it \
+             commits or rolls back."
+        ),
+        TransactionCommitted { .. } => {
+            format!("All of {client}'s writes became visible at once, and its locks were released.")
+        }
+        TransactionRolledBack { .. } => {
+            "No other client ever saw the transaction's writes. Its calls to other systems are not undone.".to_owned()
+        }
+        KeyRead { .. } => format!("{client} read {node}. That is a copy, which a later write won't update."),
+        KeyChanged { .. } | KeyUnchanged { .. } => {
+            format!("{node} ran {client}'s command in one atomic step, but not together with any other.")
+        }
+        KeyRemoved { .. } => format!("{node} drops a key without telling any client that relies on it."),
         DraftProcessing { .. } => {
             format!("{node} accepted {client}'s confirmation, but the payment can still fail.")
         }

@@ -1,4 +1,4 @@
-//! Draws the intervals: a bar on a lifeline for a lock, a batch, a pause, a crash or a doubt, and a wall
+//! Draws the intervals: a bar on a lifeline for a lock, a transaction, a batch, a pause, a crash or a doubt, and a wall
 //! beside it for a partition.
 
 use super::arrows::line_y;
@@ -54,7 +54,7 @@ pub(super) fn draw(
         let x = grid.x_of(&interval.node) + others.len().min(3) as f64 * width / 2.0;
         let area = Rect::centered(x, top, width, bottom - top);
         let (class, tone) = match interval.kind {
-            IntervalKind::Held(_) => ("interval", Tone::Held),
+            IntervalKind::Held(_) | IntervalKind::Transaction(_) => ("interval", Tone::Held),
             IntervalKind::Doubt(_) => ("interval", Tone::Warning),
             IntervalKind::Busy => ("interval", Tone::Plain),
             IntervalKind::Paused => ("interval", Tone::Fault),
@@ -62,7 +62,7 @@ pub(super) fn draw(
             IntervalKind::Partition(_) if column.is_shared() => ("interval wall thin", Tone::Fault),
             IntervalKind::Partition(_) => ("interval wall", Tone::Fault),
         };
-        let holder = interval.tenure().and_then(|tenure| grid.names.badge(&tenure.holder));
+        let holder = interval.holder().and_then(|holder| grid.names.badge(holder));
         let mut group = Group::new(class, tone).of(holder);
         group.path(
             "span",
@@ -70,7 +70,7 @@ pub(super) fn draw(
         );
         // The A of a lone App could be taken for Alice.
         let has_letter =
-            interval.tenure().is_some_and(|it| it.holder.len() == 1) || grid.names.n_clients() > 1;
+            interval.holder().is_some_and(|it| it.len() == 1) || grid.names.n_clients() > 1;
         if let Some((holder, y)) = holder.zip(place_for_letter(grid, area)).filter(|_| has_letter) {
             group.text("holder", (x, y), grid.metrics.text, holder.letter.into());
         }

@@ -48,6 +48,7 @@ pub(super) fn problems(caption: &str, world: &World, books: &Books, start: usize
     check_decisions(&mut claims, &logs);
     check_heuristic_decisions(&mut claims, &logs);
     check_client_coordinator(&mut claims, &logs);
+    check_statements(&mut claims, &logs);
     claims.problems()
 }
 
@@ -285,5 +286,19 @@ fn check_client_coordinator(claims: &mut Claims, Logs { all, .. }: &Logs) {
     }
     for (pattern, account) in [("alice.balance is $", "alice"), ("bob.balance is $", "bob")] {
         claims.check(pattern, |it| all.balance(account) == it.number(0));
+    }
+}
+
+fn check_statements(claims: &mut Claims, Logs { own, .. }: &Logs) {
+    let writes = |event: &serde_json::Value| event["writes"].as_array().map_or(0, Vec::len);
+    claims.check("_ commits a transaction that has written nothing", |it| {
+        let commit = own.with("by", it.name(0)).last("transaction_committed");
+        commit.is_object() && writes(&commit) == 0
+    });
+    if own.has("statement_executed|transaction_committed") && !claims.says("written nothing") {
+        claims.check("commits", |_| {
+            let last = own.last("statement_executed|transaction_committed");
+            writes(&last) > 0 && last["statement"]["is_in_transaction"] != true
+        });
     }
 }

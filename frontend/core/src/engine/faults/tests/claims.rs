@@ -31,7 +31,13 @@ impl Claims {
         let bare =
             |word: &str| word.trim_matches(['.', ',', ':', ';', '`', '(', ')']).to_lowercase();
         // A name in backticks is no outcome, whatever it spells.
-        let words = caption.split(' ').map(|word| (bare(word), word.starts_with('`'))).collect();
+        let mut is_in_code = false;
+        let word = |word: &str| {
+            let is_name = is_in_code || word.starts_with('`');
+            is_in_code ^= word.matches('`').count() % 2 == 1;
+            (bare(word), is_name)
+        };
+        let words = caption.split(' ').map(word).collect();
         Self { words, false_claims: Vec::new() }
     }
 

@@ -1,0 +1,91 @@
+//! A database's labels and card in the diagram.
+
+use protocol::database::Database;
+use protocol::trace::TraceKind;
+use sql::{ChangeKind, Row, RowChange, Table};
+
+use crate::kinds::Place::{self, Note, Request, Response};
+use crate::kinds::card::{Card, Moment};
+use crate::playback::{Names, Object, Snapshot, State, Tone};
+use crate::wording::count;
+use crate::wording::stores::{VALUES_MAX, error_name, only_row, outcome, pairs};
+
+/// A card lists the rows of a table that has at most this many, and otherwise counts them.
+const LISTED_ROWS_MAX: usize = 2;
+
+pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Option<String> {
+    use TraceKind::*;
+    Some(match (place, event) {
+        (Request, StatementExecuted { statement, result, writes, .. }) => match &writes[..] {
+            [RowChange { change: ChangeKind::Update, values, .. }]
+                if (1..=VALUES_MAX).contains(&values.len()) =>
+            {
+                format!(": {}", pairs(values.iter().map(|(column, value)| (column, value))))
+            }
+            _ => format!(
+                ": {}",
+                only_row(statement, result).unwrap_or_else(|| outcome(statement, result))
+            ),
+        },
+        (Request, StatementBlocked { blocker, .. }) => format!(": waits for {}", blocker.client),
+        (Response, StatementFailed { error, .. }) => format!("error: {}", error_name(error)),
+        (Note, TransactionRolledBack { connection, .. }) => {
+            format!("{}'s transaction rolls back", connection.client)
+        }
+        _ => return None,
+    })
+}
+
+pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
+    contents(object, moment.snapshot)
+}
+
+/// The open transactions and who waits for whom, and then the committed rows.
+pub(super) fn contents(object: &Object, Snapshot { emphasis, .. }: &Snapshot) -> Card {
+    let Some(database) = object.record_of::<Database>() else {
+        return Card::new("no tables", Tone::Plain);
+    };
+    // The code reviews share one database, and each has its own tables.
+    let is_shown = |table: &Table| match &object.state {
+        State::Database(own) if emphasis.has_stand_ins => {
+            own.has_used(&table.name, emphasis.scenario_start)
+        }
+        _ => true,
+    };
+    let tables =
+        Vec::from_iter(database.schema.tables.iter().enumerate().filter(|it| is_shown(it.1)));
+    let rows_of =
+        |table: usize| Vec::from_iter(database.rows.iter().filter(|row| row.id.table == table));
+    let open = Vec::from_iter(database.transactions.iter().filter(|it| it.failure.is_none()));
+    let mut card = match open.iter().filter(|it| !it.is_implicit).count() {
+        0 => {
+            Card::new(count(tables.iter().map(|it| rows_of(it.0).len()).sum(), "row"), Tone::Plain)
+        }
+        n_open => Card::new(count(n_open, "transaction"), Tone::Held),
+    };
+    for (waiter, blocker) in open.iter().filter_map(|it| Some((&it.connection, it.blocker()?))) {
+        card.add(format!("{} waits for {}", waiter.client, blocker.client), Tone::Warning);
+    }
+    for (position, table) in tables {
+        let rows = rows_of(position);
+        let summary = format!("{}: {}", table.name, count(rows.len(), "row"));
+        let has_values = table.columns.len() > table.primary_key.len();
+        if !has_values || !(1..=LISTED_ROWS_MAX).contains(&rows.len()) {
+            card.add(summary, Tone::Plain);
+            continue;
+        }
+        for Row { values, .. } in &rows {
+            let cells = table.columns.iter().map(|column| &column.name).zip(values);
+            let (key, rest): (Vec<_>, Vec<_>) =
+                cells.partition(|it| table.primary_key.contains(it.0));
+            let text = |cells: &[(_, &sql::Datum)]| {
+                Vec::from_iter(cells.iter().map(|it| it.1.to_string())).join(", ")
+            };
+            let name =
+                if rows.len() > 1 && !key.is_empty() { text(&key) } else { table.name.clone() };
+            let short = format!("{name}: {}", text(&rest));
+            card.add_either(format!("{name}: {}", pairs(rest.into_iter())), short, Tone::Plain);
+        }
+    }
+    card
+}

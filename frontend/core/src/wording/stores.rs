@@ -1,0 +1,83 @@
+//! Formats what a database or a cache has stored or returned.
+
+use protocol::database::LoggedStatement;
+use sql::{ChangeKind, Datum, ResultSet, RowChange, state};
+
+use super::{count, list, literal};
+
+/// A text names at most this many of a statement's values.
+pub(crate) const VALUES_MAX: usize = 3;
+
+/// What some writes amount to: `` `stock.left = 9` and a new row in `orders` ``.
+pub(crate) fn written(writes: &[RowChange]) -> String {
+    let mut parts = Vec::new();
+    for RowChange { table, change, values, .. } in writes {
+        let value = |(column, value): &(String, Datum)| match value {
+            Datum::Time { .. } => {
+                format!("a new time in `{}`", literal(&format!("{table}.{column}")))
+            }
+            _ => format!("`{}`", literal(&format!("{table}.{column} = {value}"))),
+        };
+        let table = literal(table);
+        match change {
+            ChangeKind::Insert => parts.push(format!("a new row in `{table}`")),
+            ChangeKind::Delete => parts.push(format!("the deletion of a row in `{table}`")),
+            ChangeKind::Update => parts.extend(values.iter().map(value)),
+        }
+    }
+    if parts.is_empty() {
+        return "the same values".to_owned();
+    } else if parts.len() > VALUES_MAX + 1 {
+        let n_more = parts.drain(VALUES_MAX..).count();
+        parts.push(format!("{n_more} other changes"));
+    }
+    list(&parts)
+}
+
+/// A statement's result in a sentence: `` `status = 'new'` ``, or `2 rows`.
+pub(crate) fn found(statement: &LoggedStatement, result: &ResultSet) -> String {
+    match only_row(statement, result) {
+        Some(values) => format!("`{}`", literal(&values)),
+        None => outcome(statement, result),
+    }
+}
+
+/// The values of a statement's result, if that is one short row of a table.
+pub(crate) fn only_row(statement: &LoggedStatement, result: &ResultSet) -> Option<String> {
+    let [row] = &result.rows[..] else { return None };
+    (statement.table.is_some() && row.len() <= VALUES_MAX)
+        .then(|| pairs(result.columns.iter().zip(row)))
+}
+
+pub(crate) fn outcome(statement: &LoggedStatement, result: &ResultSet) -> String {
+    match (&statement.table, result.rows.iter().flatten().next()) {
+        (None, Some(Datum::Boolean(false) | Datum::Null)) => "no lock".to_owned(),
+        (None, _) => "the lock".to_owned(),
+        _ if result.count == 0 => "no row".to_owned(),
+        _ => count(result.count, "row"),
+    }
+}
+
+pub(crate) fn pairs<'a>(values: impl Iterator<Item = (&'a String, &'a Datum)>) -> String {
+    Vec::from_iter(values.map(|(column, value)| format!("{column} = {value}"))).join(", ")
+}
+
+/// What an error's SQLSTATE stands for.
+pub(crate) fn error_name(error: &sql::Error) -> &'static str {
+    match error.code.as_str() {
+        state::UNIQUE_VIOLATION => "unique violation",
+        state::CHECK_VIOLATION => "check violation",
+        state::NOT_NULL_VIOLATION => "not-null violation",
+        state::NUMERIC_VALUE_OUT_OF_RANGE => "out of range",
+        state::DEADLOCK_DETECTED => "deadlock",
+        state::LOCK_NOT_AVAILABLE => "lock not available",
+        state::IN_FAILED_SQL_TRANSACTION => "failed transaction",
+        state::CONNECTION_FAILURE => "connection failure",
+        _ => "not supported",
+    }
+}
+
+/// `` `user:1 = "Ada"` ``
+pub(crate) fn entry(key: &str, value: &str) -> String {
+    format!("`{key} = {}`", literal(&format!("{value:?}")))
+}
