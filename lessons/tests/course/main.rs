@@ -5,6 +5,7 @@ mod cases;
 mod former_steps;
 mod held_time;
 mod path_terms;
+mod fencing_sql;
 mod published;
 mod released;
 mod reviews;
