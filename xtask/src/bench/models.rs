@@ -1,4 +1,4 @@
-//! The search of models in the site's wasm: the course's functions, and one design beside SPIN.
+//! The search of models in the site's wasm: the course's functions, the sandbox's examples, and one design beside SPIN.
 
 use std::fs;
 use std::path::Path;
@@ -34,6 +34,10 @@ pub(super) fn run(project: &Project, n_rounds: usize) -> Result<()> {
     println!("\n{:<44} {:<12} {:>9} {:>8} {:>8}", "", "verdict", "states", "seconds", "peak MB");
     for [lesson, variant, text] in course_models()? {
         print_row(&format!("{lesson} {variant}"), median(&|| ours(project, &text, &variant))?);
+    }
+    for text in lessons::scenarios::MODELS.iter().map(|example| example.fixed) {
+        let title = text.lines().next().unwrap_or_default().trim_start_matches("// ");
+        print_row(title, median(&|| ours(project, text, ""))?);
     }
     let design = fs::read_to_string(project.path(format!("{DESIGN}.ts")))?;
     let two = median(&|| ours(project, &design, ""))?;
@@ -77,7 +81,10 @@ fn course_models() -> Result<Vec<[String; 3]>> {
                 {
                     text += &format!("\nrule Bounded {}.balance < 1000000\n", store.name());
                 }
-                all.push([lesson.slug.to_owned(), variant.clone(), text]);
+                // A review's model leaves its rules to the one in which it is fixed.
+                if code.database().is_none() || script.stated_rules(variant).next().is_some() {
+                    all.push([lesson.slug.to_owned(), variant.clone(), text]);
+                }
             }
         }
         let is_unused = |source: &str| !lesson.script.contains(source);

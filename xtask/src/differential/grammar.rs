@@ -35,11 +35,16 @@ pub(super) enum Delivery {
 
 pub(super) const DECLARATIONS: &str = "clients A B\nlease jobs brief\nresource ledger gate\n\
     shard stock spare\nserver one two three\napiserver kube\naccount alice bob\n\
-    acceptor north south west\nprovider stripe\ntransaction last";
+    acceptor north south west\nprovider stripe\ndatabase sql\ncache sessions\ntransaction last";
 
 /// Timers would race with the script, so participants' alarms fire only on command.
 const BANK: &str = "A open alice balance=100; A open bob balance=100; alarm alice suppress; \
     alarm bob suppress; A acquire jobs ttl=1h";
+
+const CREATE_TABLES: &str = concat!(
+    r#"A send create sql schema="(""tables"":[(""name"":""t"",""primary_key"":[""n""],"#,
+    r#"""columns"":[(""name"":""n"",""type"":""integer"")])])""#
+);
 
 const COMMIT_EXTRAS: &[&str] = &[
     "alarm {alice|bob|TXN} fire",
@@ -54,7 +59,7 @@ const COMMIT_ENDING: &str = "delivery manual; alarm last suppress; \
     start B run last alice-1 bob+1 within=10min; duplicate waiting last prepare; \
     drop waiting last prepare; deliver last prepare";
 
-pub(super) const THEMES: [Theme; 4] = [
+pub(super) const THEMES: [Theme; 5] = [
     Theme {
         kinds: &[Lease, Resource],
         setup: "A acquire jobs ttl=1h; A claim ledger lease=jobs; A read ledger k lease=jobs; \
@@ -91,6 +96,13 @@ pub(super) const THEMES: [Theme; 4] = [
         delivery: Delivery::Unused,
     },
     Theme {
+        kinds: &[Database, Cache],
+        setup: CREATE_TABLES,
+        extras: &["evict sessions {j|k}", "clock sessions {+2h|0}"],
+        ending: "B send set sessions key=k value=v; evict sessions k",
+        delivery: Delivery::Unused,
+    },
+    Theme {
         kinds: &[Account, Transaction, Acceptor],
         setup: BANK,
         extras: COMMIT_EXTRAS,
@@ -109,7 +121,7 @@ pub(super) const THEMES: [Theme; 4] = [
 /// Commands for any theme. `REQUEST` is a request to the object under test.
 pub(super) const COMMON_EXTRAS: &[&str] = &[
     "{drop request from A|drop reply to A|duplicate request from A}; A REQUEST",
-    "hold {request|duplicate} from A; A REQUEST; deliver request from A",
+    "hold {request|duplicate} from A; A REQUEST; {deliver|deliver|drop held} request from A",
     "delay {request from|reply to} A 100ms; A REQUEST",
     "start A REQUEST; pause A; resume A; finish A",
     "clock A {+2h|-2h|0}",
@@ -130,6 +142,8 @@ pub(super) fn object(kind: ObjectKind) -> &'static str {
         Acceptor => "{north|south}",
         Apiserver => "kube",
         Provider => "stripe",
+        Database => "sql",
+        Cache => "sessions",
     }
 }
 
@@ -184,6 +198,27 @@ pub(super) fn request(operation: Operation) -> &'static str {
         Operation::ConfirmDraft => "confirm stripe draft={1|2} {||settlement={succeeds|fails}}",
         Operation::RetrieveDraft => "retrieve stripe draft={1|2}",
         Operation::CountEffects => "count stripe {|send-email}",
+        Operation::CreateTables => CREATE_TABLES.trim_start_matches("A "),
+        Operation::Begin => "send begin sql client={A|B}",
+        Operation::Query => concat!(
+            r#"send query sql client={A|B} {|transaction=1} statement="(""table"":""t"","#,
+            r#"""action"":(""select"":({|""locking"":""wait""})),""output"":[[""n"",(""column"":""n"")]])""#
+        ),
+        Operation::Execute => concat!(
+            r#"send execute sql client={A|B} {|transaction=1} statement="(""table"":""t"",""action"":"#,
+            r#"{""delete""|(""insert"":(""rows"":[[[""n"",(""literal"":{1|2})]]]))})""#
+        ),
+        Operation::Commit => "send commit sql client={A|B} transaction=1",
+        Operation::Rollback => "send rollback sql client={A|B} transaction=1",
+        Operation::Disconnect => "send disconnect sql client={A|B}",
+        Operation::GetKey => "send get sessions key={j|k}",
+        Operation::SetKey => {
+            "send set sessions key={j|k} value=v {|ttl_ms=3600000} {|if_absent=true}"
+        }
+        Operation::DeleteKey => "send del sessions key={j|k} {|if_equal={v|w}}",
+        Operation::IncrementKey => "send incr sessions key={j|k}",
+        Operation::ExpireKey => "send expire sessions key={j|k} ttl_ms=3600000",
+        Operation::EvictKey => "send evict sessions key={j|k}",
     }
 }
 

@@ -39,7 +39,7 @@ fn the_default_seeds_cover_every_command_and_every_fault_on_every_kind_of_object
 
     // A job runs in the client, and reaches the Worker only as the requests below.
     assert_covers!(all.iter(), Command: Client, Finish, Pause, Resume, SetClock, Message, DeliverRequest,
-        Object, Wait, WaitExpiry, WaitField, Delivery, Expect, Note; except Job);
+        DropHeldRequest, Evict,        Object, Wait, WaitExpiry, WaitField, Delivery, Expect, Note; except Job);
     assert_covers!(select!(all, Command::Client { action, .. } => action), ClientCommand: Acquire, Renew,
         Release, ForceRelease, Redlock, Elect, Through, Check, Claim, Read, Write, Apply, Provider, Seal, Open,
         Run, Resolve, Send);
