@@ -77,6 +77,8 @@ pub struct JobRun {
     pub(crate) watched: Vec<(Name, u64)>,
     /// If set, the next confirmation leaves its payment processing.
     pub(crate) settlement: Option<Settlement>,
+    /// That of the next request, if it is a statement.
+    pub(crate) plan: sql::Plan,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -216,6 +218,11 @@ impl JobRun {
     }
 
     /// Forgets all but the call.
+    /// Whether a fault has been set for the next request.
+    pub(crate) fn is_about_to_send(&self) -> bool {
+        self.settlement.is_some() || !self.plan.is_default()
+    }
+
     fn reset(&mut self, stage: Stage, n_retries: u32) {
         let (entry, n_calls, hides_ids) = (self.entry.take(), self.n_calls, self.hides_ids);
         *self = Self { stage, entry, n_calls, hides_ids, n_retries, ..Self::default() };
@@ -261,7 +268,7 @@ impl<'a> Interpreter<'a> {
         };
         Ok(match (stop, run.wakes_at_ms) {
             (Stop::Request(request), _) => {
-                let command = requests::command(self, &request, run.settlement);
+                let command = requests::command(self, &request, run);
                 let problem = |problem| self.code.at(self.span_of(&process), problem);
                 Next::Request(Box::new(command.map_err(problem)?))
             }
@@ -356,7 +363,7 @@ impl<'a> Interpreter<'a> {
         let first_id = tracer.n_ids;
         let result = match (stop, outcome) {
             (Stop::Request(request), Some(outcome)) => {
-                run.settlement = None;
+                (run.settlement, run.plan) = Default::default();
                 let completion = responses::take(self, run, &request, outcome);
                 let problem = |problem| self.code.at(self.span_of(&process), problem);
                 let Some(result) = completion.map_err(problem)? else { return Ok(None) };

@@ -34,7 +34,7 @@ pub use blocks::{
     MODEL_FILE_HEADING, ends_in_model, is_model, needs_compiler, start_of_steps, with_model_files,
 };
 pub use client_command::{ClientCommand, GrantRef, ProviderOperation};
-pub use job::{JobCommand, JobFault, ScriptModel};
+pub use job::{JobCommand, JobFault, PlanChange, ScriptModel};
 pub use mistakes::{Mistake, mistakes};
 pub use normalize::lines;
 pub use object_command::ObjectCommand;

@@ -280,7 +280,7 @@ impl<'a> Search<'a> {
         let is_at_bound = origin.n_retries[..CLIENTS_MAX].contains(&ATTEMPTS_MAX);
         let moves = match is_faulty {
             _ if is_at_bound => Vec::new(),
-            true => self.system.faults(&state),
+            true => self.system.faults(&state)?,
             false => self.system.moves(&state, origin.last.map(|it| it.permuted(origin.order))),
         };
         let mut can_go_on = is_faulty || state.must_wait || self.system.is_over(&state);

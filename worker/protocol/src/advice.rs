@@ -459,7 +459,7 @@ fn apiserver_detail(reply: &ApiserverReply) -> Option<String> {
 fn database_detail(reply: &DatabaseReply) -> Option<&'static str> {
     Some(match reply {
         DatabaseReply::Waiting { .. } => {
-            "The statement waits for another transaction. Send the same request again to go on."
+            "The statement has yet to finish. Send the same request again to go on."
         }
         DatabaseReply::Failed { .. } => {
             "Nothing happened, and any transaction is aborted. Roll it back, and begin another."

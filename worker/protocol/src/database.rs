@@ -4,7 +4,7 @@
 //! that has to wait responds with `waiting`, and goes on when its client sends it again. A client's
 //! runner reports a closed connection with [`Disconnect`].
 
-use sql::{Connection, Executed, Halt, RowChange, Transaction};
+use sql::{Connection, Executed, Halt, Plan, RowChange, Transaction};
 
 use crate::ids::{Label, ObjectKind};
 use crate::machine::{Effect, Effects, Machine};
@@ -99,7 +99,9 @@ impl Database {
         }
         let mut record = sql::Database::new(schema);
         for insert in &inserts {
-            if let Err(Halt::Failed(error)) = record.execute(("", None), insert, &[], now_ms) {
+            if let Err(Halt::Failed(error)) =
+                record.execute(("", None), (insert, &[]), Plan::default(), now_ms)
+            {
                 return failed(Verb::Create, error);
             }
         }
@@ -120,9 +122,14 @@ impl Database {
     }
 
     fn execute(&mut self, execute: &Execute, now_ms: i64) -> Step {
-        let Execute { client, transaction, statement: parsed, parameters } = execute;
+        let Execute { client, transaction, statement: parsed, parameters, plan } = execute;
         let statement = Box::new(LoggedStatement::from(execute));
-        match self.record.execute((client.as_str(), *transaction), parsed, parameters, now_ms) {
+        match self.record.execute(
+            (client.as_str(), *transaction),
+            (parsed, parameters),
+            *plan,
+            now_ms,
+        ) {
             Ok(Executed { result, found, changes: writes }) => {
                 let (reply, views) =
                     (DatabaseReply::of(&statement, result.clone()), self.views_of(&writes));
@@ -131,8 +138,12 @@ impl Database {
                 (Some(reply), vec![event])
             }
             Err(Halt::Blocked(blocker)) => {
-                let reply = DatabaseReply::Waiting { blocker: blocker.client.clone() };
+                let reply = DatabaseReply::Waiting { blocker: Some(blocker.client.clone()) };
                 (Some(reply), vec![TraceKind::StatementBlocked { statement, blocker }])
+            }
+            Err(Halt::Stalled(n_rows)) => {
+                let event = TraceKind::StatementStalled { statement, n_rows };
+                (Some(DatabaseReply::Waiting { blocker: None }), vec![event])
             }
             Err(Halt::Failed(error)) => failed(statement.operation().clone(), error),
         }

@@ -8,6 +8,7 @@
 mod changes;
 mod execution;
 mod insert;
+mod plan;
 mod transaction;
 
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Datum, Error, Schema, Statement, state};
 pub use changes::{ChangeKind, RowChange};
 use execution::{Execution, Progress};
+pub use plan::{Choices, Plan};
 pub use transaction::{Connection, Transaction};
 
 /// The most rows in one table.
@@ -85,6 +87,8 @@ pub struct Executed {
 pub enum Halt {
     /// It waits for this transaction to end.
     Blocked(Connection),
+    /// Its [`Plan`] has stopped it, after it has returned or changed this many rows.
+    Stalled(usize),
     /// It has failed, which also undoes the rest of its transaction.
     Failed(Error),
 }
@@ -120,8 +124,8 @@ impl Database {
     pub fn execute(
         &mut self,
         (client, number): (&str, Option<u32>),
-        statement: &Arc<Statement>,
-        parameters: &[Datum],
+        (statement, parameters): (&Arc<Statement>, &[Datum]),
+        plan: Plan,
         now_ms: i64,
     ) -> Result<Executed, Halt> {
         let is_same = |it: &Progress| it.is_of(statement, parameters);
@@ -147,7 +151,7 @@ impl Database {
         let result = match own.waiting.take() {
             Some(progress) if is_same(&progress) => self.run(&mut own, progress),
             Some(_) => Err(Error::unsupported("another statement is still waiting").into()),
-            None => (Progress::start(self, &own, statement, parameters).map_err(Halt::from))
+            None => (Progress::start(self, &own, statement, parameters, plan).map_err(Halt::from))
                 .and_then(|progress| self.run(&mut own, progress)),
         };
         match &result {
@@ -232,6 +236,8 @@ impl Database {
                 return Err(Error::new(state::DEADLOCK_DETECTED, "deadlock detected").into());
             }
             own.waiting = Some(Progress { blocker: Some(blocker.clone()), ..progress });
+        } else if let Err(Halt::Stalled(_)) = result {
+            own.waiting = Some(progress);
         }
         result
     }

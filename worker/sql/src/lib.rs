@@ -9,8 +9,8 @@
 //! 2. [`Database`], with its transactions, and [`Database::execute`].
 //! 3. `parse`, behind the feature `parser`, which rejects all other SQL.
 //!
-//! Invariant: whatever parses has the results, the waits and the errors that it has in PostgreSQL. The
-//! one choice that PostgreSQL leaves open is fixed: rows are visited in the order of their primary keys.
+//! Invariant: whatever parses has the results, the waits and the errors that it has in PostgreSQL. A
+//! [`Plan`] makes the choices that PostgreSQL leaves open.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
@@ -25,8 +25,8 @@ mod schema;
 mod statement;
 
 pub use database::{
-    ChangeKind, Connection, Database, Executed, Halt, ROWS_MAX, ResultSet, Row, RowChange, RowId,
-    Transaction,
+    ChangeKind, Choices, Connection, Database, Executed, Halt, Plan, ROWS_MAX, ResultSet, Row,
+    RowChange, RowId, Transaction,
 };
 pub use datum::{Datum, Type};
 pub use error::{Error, state};

@@ -13,6 +13,9 @@ use sqlparser::parser::{Parser, ParserError};
 
 use crate::{Action, Database, Expression, Halt, Query, Schema, Setup};
 
+/// The error for a savepoint, in SQL or as a driver's call.
+pub const NO_SAVEPOINT: &str =
+    "a model can't use a savepoint: avoid the error instead, as with `INSERT … ON CONFLICT`";
 /// The parser builds a long chain such as `1 + 1 + …` in a loop, but dropping it recurses.
 const STATEMENT_BYTES_MAX: usize = 1_000;
 const SETUP_BYTES_MAX: usize = 4_000;
@@ -56,7 +59,9 @@ pub fn setup(text: &str) -> Result<Setup, String> {
     setup.schema.problem().map_or(Ok(()), Err)?;
     let mut database = Database::new(setup.schema.clone().into());
     for insert in &setup.inserts {
-        if let Err(Halt::Failed(error)) = database.execute(("", None), &insert.statement, &[], 0) {
+        if let Err(Halt::Failed(error)) =
+            database.execute(("", None), (&insert.statement, &[]), crate::Plan::default(), 0)
+        {
             return Err(format!("an `INSERT` fails, because {}", error.message));
         }
     }

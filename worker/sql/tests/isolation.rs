@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use sql::{Database, Halt, parse};
+use sql::{Database, Halt, Plan, parse};
 
 const SETUP: &str = "CREATE TABLE seats (hall text PRIMARY KEY, free integer);
     INSERT INTO seats VALUES ('east', 5), ('west', 8)";
@@ -16,7 +16,7 @@ const SETUP: &str = "CREATE TABLE seats (hall text PRIMARY KEY, free integer);
 fn play(story: &str) {
     let setup = parse::setup(SETUP).unwrap();
     let mut database = Database::new(Arc::new(setup.schema.clone()));
-    database.execute(("", None), &setup.inserts[0].statement, &[], 0).unwrap();
+    database.execute(("", None), (&setup.inserts[0].statement, &[]), Plan::default(), 0).unwrap();
     let (mut numbers, mut latest) = (BTreeMap::new(), BTreeMap::new());
     for line in story.lines().map(str::trim).filter(|it| !it.is_empty()) {
         let (client, rest) = line.split_once(": ").unwrap();
@@ -33,7 +33,12 @@ fn play(story: &str) {
                 let text = if text == "…" { latest[client] } else { text };
                 latest.insert(client, text);
                 let statement = parse::query(text, 0, &setup.schema).unwrap().statement;
-                match database.execute((client, Some(number)), &statement, &[], 0) {
+                match database.execute(
+                    (client, Some(number)),
+                    (&statement, &[]),
+                    Plan::default(),
+                    0,
+                ) {
                     Ok(done) if statement.is_write() => format!("{} changed", done.result.count),
                     Ok(done) if done.result.rows.is_empty() => "none".to_owned(),
                     Ok(done) => {
@@ -41,6 +46,7 @@ fn play(story: &str) {
                             .join(" ")
                     }
                     Err(Halt::Blocked(blocker)) => format!("waits for {}", blocker.client),
+                    Err(Halt::Stalled(_)) => unreachable!("the default plan has no stall"),
                     Err(Halt::Failed(error)) => error.code,
                 }
             }

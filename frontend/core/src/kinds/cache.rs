@@ -32,8 +32,8 @@ pub(super) fn sentence(
             format!("{client} gives key `{key}` a TTL of {}.", round_span((*ttl_ms)?))
         }
         KeyChanged { key, value: Some(value), ttl_ms, .. } => {
-            let ttl =
-                ttl_ms.map_or("without a TTL".to_owned(), |ms| format!("for {}", round_span(ms)));
+            let ttl = ttl_ms
+                .map_or("without a TTL".to_owned(), |ms| format!("with {} left", round_span(ms)));
             format!("{client} stores {} in {cache}, {ttl}.", entry(key.as_str(), value))
         }
         KeyUnchanged { operation, outcome, key, value } => {

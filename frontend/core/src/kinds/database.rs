@@ -6,7 +6,7 @@ use protocol::trace::TraceKind;
 use super::menu_action::MenuAction;
 use super::scenario::Scenario;
 use crate::playback::{Names, Object, Snapshot};
-use crate::wording::stores::{found, written};
+use crate::wording::stores::{found, progress, written};
 use crate::wording::{capitalize, list, literal, possessive, sender_name};
 
 pub(super) mod diagram;
@@ -42,6 +42,9 @@ pub(super) fn sentence(
             literal(&statement.summary),
             literal(&blocker.client)
         ),
+        StatementStalled { statement, n_rows } => {
+            format!("{whose} `{}` stalls {}.", literal(&statement.summary), progress(*n_rows))
+        }
         StatementFailed { error, .. } => {
             format!("{whose} request fails with `{}`: {}.", literal(&error.code), error.message)
         }

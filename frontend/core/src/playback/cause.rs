@@ -24,6 +24,7 @@ mod locks;
 mod phrases;
 mod requests;
 mod results;
+mod statements;
 mod stops;
 #[cfg(test)]
 mod tests;

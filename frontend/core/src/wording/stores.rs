@@ -11,7 +11,8 @@ pub(crate) const VALUES_MAX: usize = 3;
 /// What some writes amount to: `` `stock.left = 9` and a new row in `orders` ``.
 pub(crate) fn written(writes: &[RowChange]) -> String {
     let mut parts = Vec::new();
-    for RowChange { table, change, values, .. } in writes {
+    for run in writes.chunk_by(|one, next| (&one.table, one.change) == (&next.table, next.change)) {
+        let RowChange { table, change, .. } = &run[0];
         let value = |(column, value): &(String, Datum)| match value {
             Datum::Time { .. } => {
                 format!("a new time in `{}`", literal(&format!("{table}.{column}")))
@@ -19,12 +20,16 @@ pub(crate) fn written(writes: &[RowChange]) -> String {
             _ => format!("`{}`", literal(&format!("{table}.{column} = {value}"))),
         };
         let table = literal(table);
+        let rows = |noun| if run.len() == 1 { format!("a {noun}") } else { count(run.len(), noun) };
         match change {
-            ChangeKind::Insert => parts.push(format!("a new row in `{table}`")),
-            ChangeKind::Delete => parts.push(format!("the deletion of a row in `{table}`")),
-            ChangeKind::Update => parts.extend(values.iter().map(value)),
+            ChangeKind::Insert => parts.push(format!("{} in `{table}`", rows("new row"))),
+            ChangeKind::Delete => {
+                parts.push(format!("the deletion of {} in `{table}`", rows("row")))
+            }
+            ChangeKind::Update => parts.extend(run.iter().flat_map(|it| &it.values).map(value)),
         }
     }
+    parts.dedup();
     if parts.is_empty() {
         return "the same values".to_owned();
     } else if parts.len() > VALUES_MAX + 1 {
@@ -49,12 +54,24 @@ pub(crate) fn only_row(statement: &LoggedStatement, result: &ResultSet) -> Optio
         .then(|| pairs(result.columns.iter().zip(row)))
 }
 
+/// Whether a request for an advisory lock has got it.
+pub(crate) fn is_granted(result: &ResultSet) -> bool {
+    !matches!(result.rows.iter().flatten().next(), Some(Datum::Boolean(false) | Datum::Null))
+}
+
 pub(crate) fn outcome(statement: &LoggedStatement, result: &ResultSet) -> String {
-    match (&statement.table, result.rows.iter().flatten().next()) {
-        (None, Some(Datum::Boolean(false) | Datum::Null)) => "no lock".to_owned(),
-        (None, _) => "the lock".to_owned(),
+    match &statement.table {
+        None => if is_granted(result) { "the lock" } else { "no lock" }.to_owned(),
         _ if result.count == 0 => "no row".to_owned(),
         _ => count(result.count, "row"),
+    }
+}
+
+/// How far a stalled statement has come.
+pub(crate) fn progress(n_rows: usize) -> String {
+    match n_rows {
+        0 => "before its first row".to_owned(),
+        _ => format!("after {}", count(n_rows, "row")),
     }
 }
 

@@ -6,7 +6,7 @@ use script::search::{
     ATTEMPTS_MAX, BYTES_MAX, Caveat, Cue, FAULTS_MAX, Growth, Mishap, Move, Progress, Status,
     TURNS_MAX,
 };
-use script::{JobFault, Script};
+use script::{JobFault, PlanChange, Script};
 use strum::VariantArray as _;
 
 use super::findings::{Answer, Subject};
@@ -98,6 +98,8 @@ fn fault_name(cue: &Cue) -> Option<&'static str> {
         Move::Pause(_) => "a pause",
         Move::LoseRenewal { .. } => "a lost renewal",
         Move::SlowPayment(..) => "a slow payment",
+        Move::Plan(_, PlanChange::Reorder(_)) => "another order of rows",
+        Move::Plan(_, PlanChange::Stall(_)) => "a stalled statement",
         Move::Crash(_) | Move::CrashAtEnd(_) => "a crash",
         Move::LoseLock(_) => "a lost lock",
         Move::Down(_) => "an outage",
@@ -277,6 +279,8 @@ fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, Strin
     let [mut tried, mut untried] = tried_faults(script, variant);
     let reads_clock = code.is_some_and(|it| it.model.has_deadlines());
     tried.extend(reads_clock.then(|| "passing deadlines".to_owned()));
+    let has_database = code.is_some_and(|it| it.database().is_some());
+    tried.extend(has_database.then(|| "statements that stall or reorder their rows".to_owned()));
     untried.extend(UNTRIED.map(str::to_owned));
     let (faults, kinds) = match tried.is_empty() {
         true => ("without faults".to_owned(), String::new()),
@@ -299,9 +303,9 @@ fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, Strin
             list(&once)
         ),
     };
-    let atomic = match code.and_then(|code| code.database()) {
-        Some(_) => "SQL runs at READ COMMITTED, and any other request is atomic",
-        None => "Each request is atomic",
+    let atomic = match has_database {
+        true => "SQL runs at READ COMMITTED, and any other request is atomic",
+        false => "Each request is atomic",
     };
     (
         format!("The search tried every order of {}, {faults}.", count(clients.len(), "client")),

@@ -94,8 +94,9 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
             Reply::Database(DatabaseReply::of(&statement, result))
         }
         (_, StatementBlocked { blocker, .. }) => {
-            Reply::Database(DatabaseReply::Waiting { blocker: blocker.client })
+            Reply::Database(DatabaseReply::Waiting { blocker: Some(blocker.client) })
         }
+        (_, StatementStalled { .. }) => Reply::Database(DatabaseReply::Waiting { blocker: None }),
         (_, StatementFailed { error, .. }) => Reply::Database(DatabaseReply::Failed { error }),
         (_, TransactionCommitted { .. }) => Reply::Database(DatabaseReply::Applied),
         (_, KeyRead { value, .. }) => Reply::Cache(CacheReply::Value { value }),

@@ -213,6 +213,10 @@ impl<'a> Compiler<'a> {
                 self.transaction(call, object);
                 return true;
             }
+            None | Some(Kind::Database) if name == "savepoint" => {
+                self.error(call, sql::parse::NO_SAVEPOINT);
+                return true;
+            }
             Some(kind) => kind.call(name).and_then(|call| call.check_arity(n_arguments)),
             None if Kind::VARIANTS.iter().any(|kind| kind.call(name).is_ok()) => Ok(()),
             None => Err(format!(

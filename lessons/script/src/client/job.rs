@@ -13,6 +13,7 @@ use protocol::trace::{Iteration, JobInput, JobState, JobTurn, TraceKind};
 
 use super::{Client, Outcome, Reads};
 use crate::ClientCommand;
+use crate::PlanChange;
 use crate::job::{Clock, Interpreter, Invocation, JobRun, Next, Turn};
 
 /// Everything that decides what a client's job and its watchdogs do next.
@@ -85,6 +86,14 @@ impl Client {
     /// Makes the job's next request leave its payment processing, if that is a confirmation.
     pub(crate) fn slow_payment(&mut self, settlement: Settlement) {
         self.job.settlement = Some(settlement);
+    }
+
+    /// Changes the plan of the job's next request, if that is a statement.
+    pub(crate) fn change_plan(&mut self, change: PlanChange) {
+        match change {
+            PlanChange::Reorder(n_rows) => self.job.plan.rotation = n_rows,
+            PlanChange::Stall(n_rows) => self.job.plan.stall = Some(n_rows),
+        }
     }
 
     /// Takes the outcome of the job's next step, which only a request has. Returns `None` if the client

@@ -11,7 +11,7 @@ use function::{Connection, Process, Value};
 use protocol::database::{Begin, CreateTables, DatabaseReply, Disconnect, EndTransaction, Execute};
 use protocol::ids::NodeId;
 use protocol::object::Request;
-use sql::{Datum, Query, ResultSet, Type, state};
+use sql::{Datum, Plan, Query, ResultSet, Type, state};
 
 use super::responses::Completion;
 use super::{Code, Interpreter, JobRun};
@@ -60,6 +60,7 @@ impl Interpreter<'_> {
 pub(super) fn request(
     interpreter: Interpreter<'_>,
     call: &function::Request,
+    plan: Plan,
 ) -> Result<Request, String> {
     let (client, transaction) = (interpreter.client.clone(), call.transaction);
     Ok(match (call.call.name, transaction, &call.arguments[..]) {
@@ -78,7 +79,8 @@ pub(super) fn request(
                 })
             });
             let parameters = parameters.collect::<Result<_, _>>()?;
-            let execute = Execute { client, transaction, statement: statement.clone(), parameters };
+            let execute =
+                Execute { client, transaction, statement: statement.clone(), parameters, plan };
             if statement.is_write() { Request::Execute(execute) } else { Request::Query(execute) }
         }
         (other, ..) => return Err(super::requests::unhandled(other)),

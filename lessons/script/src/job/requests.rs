@@ -15,7 +15,7 @@ use protocol::shard::{Apply, Op};
 use protocol::transaction::account::{EndHold, OpenAccount, PrepareHold};
 
 use super::arguments::{Argument, Options, of_record};
-use super::{Code, Interpreter, cache, database};
+use super::{Code, Interpreter, JobRun, cache, database};
 use crate::client::nonce_of;
 use crate::runner::request::NO_LEASE;
 use crate::{ClientCommand, GrantRef};
@@ -30,11 +30,10 @@ struct Call<'a> {
     options: Options<'a>,
 }
 
-/// `settlement` makes a confirmation leave its payment processing.
 pub(super) fn command(
     interpreter: Interpreter<'_>,
     request: &function::Request,
-    settlement: Option<Settlement>,
+    run: &JobRun,
 ) -> Result<ClientCommand, String> {
     let (code, parameters) = (interpreter.code, request.call.parameters);
     let argument = |position: usize| Argument {
@@ -57,9 +56,9 @@ pub(super) fn command(
         Kind::Row => send(node, call.row()?)?,
         Kind::Resource => send(node, call.resource()?)?,
         Kind::Counter => send(node, call.counter()?)?,
-        Kind::Provider => send(node, call.provider(settlement)?)?,
+        Kind::Provider => send(node, call.provider(run.settlement)?)?,
         Kind::Account => send(node, call.account()?)?,
-        Kind::Database => send(node, database::request(interpreter, request)?)?,
+        Kind::Database => send(node, database::request(interpreter, request, run.plan)?)?,
         Kind::Cache => send(node, cache::request(request)?)?,
     };
     call.options.finish().map(|()| command)

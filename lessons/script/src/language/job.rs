@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 pub use function::Fault as JobFault;
 use protocol::provider::Settlement;
+use serde::{Deserialize, Serialize};
 
 use super::{Script, VariantFilter};
 use crate::job::{Code, Invocation};
@@ -35,6 +36,17 @@ pub enum JobCommand {
     /// `delay payment from A`, or `decline payment from A`: if the next request is a confirmation, it
     /// leaves its payment processing.
     SlowPayment(Settlement),
+    /// If the next request is a statement, it departs from its default plan.
+    Plan(PlanChange),
+}
+
+/// One departure from a statement's default [plan](sql::Plan).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum PlanChange {
+    /// `reorder statement from A by=1`: it visits this many of its rows last instead of first.
+    Reorder(u8),
+    /// `stall statement from A after=1`: it stalls after this many rows.
+    Stall(u8),
 }
 
 impl Script {

@@ -23,7 +23,7 @@ use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
     ClientCommand, Colocation, Command, Declarations, Expectation, FieldExpected, JobCommand, Line,
-    Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
+    PlanChange, Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
     parse_duration,
 };
 use crate::compiler;
@@ -409,6 +409,13 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
             let settlement =
                 if first == "delay" { Settlement::Succeeds } else { Settlement::Fails };
             Command::Job(client(declarations, tokens)?, JobCommand::SlowPayment(settlement))
+        }
+        "reorder" | "stall" if tokens.take_all(&["statement", "from"]) => {
+            let client = client(declarations, tokens)?;
+            let name = if first == "stall" { "after" } else { "by" };
+            let n_rows = optional_number(tokens, name)?.unwrap_or(1).try_into().unwrap_or(u8::MAX);
+            let change = if first == "stall" { PlanChange::Stall } else { PlanChange::Reorder };
+            Command::Job(client, JobCommand::Plan(change(n_rows)))
         }
         "hold" if tokens.peek_second() == Some("from") => {
             network::parse_fault(declarations, &first, tokens)?

@@ -13,8 +13,8 @@ use serde_json::Value as Json;
 use super::blocks::{BEGIN, END};
 use super::{
     ClientCommand, Colocation, Command, Expectation, FieldExpected, GrantRef, JobCommand, Line,
-    MessageFault, ObjectCommand, Predict, ProviderOperation, ReplyExpected, Script, ScriptModel,
-    Step, VariantFilter, duration_text,
+    MessageFault, ObjectCommand, PlanChange, Predict, ProviderOperation, ReplyExpected, Script,
+    ScriptModel, Step, VariantFilter, duration_text,
 };
 
 impl Display for Script {
@@ -148,6 +148,12 @@ impl Display for Command {
                 }
                 JobCommand::SlowPayment(Settlement::Fails) => {
                     write!(f, "decline payment from {client}")
+                }
+                JobCommand::Plan(PlanChange::Reorder(n_rows)) => {
+                    write!(f, "reorder statement from {client} by={n_rows}")
+                }
+                JobCommand::Plan(PlanChange::Stall(n_rows)) => {
+                    write!(f, "stall statement from {client} after={n_rows}")
                 }
                 JobCommand::Crash => write!(f, "crash {client}"),
                 JobCommand::CrashAfterNext => write!(f, "crash {client} after next"),

@@ -38,6 +38,7 @@ impl<D: Driver + 'static> Runner<D> {
                     self.close_connections(Some(client)).await?;
                 }
                 JobCommand::SlowPayment(settlement) => own.slow_payment(settlement),
+                JobCommand::Plan(change) => own.change_plan(change),
                 JobCommand::Continue(Some(line)) if interpreter.has_reached(own.job(), line) => {}
                 _ => {
                     let at = interpreter.code.at(place.span, "");

@@ -22,6 +22,9 @@ pub(super) fn step_title(command: &Command) -> String {
         Command::Job(client, JobCommand::Next) => format!("{client} runs its next line"),
         Command::Job(client, JobCommand::Continue(_)) => format!("{client} continues its job"),
         Command::Job(client, JobCommand::SlowPayment(_)) => format!("{client}'s payment is slow"),
+        Command::Job(client, JobCommand::Plan(_)) => {
+            format!("{client}'s statement gets another plan")
+        }
         Command::Job(client, JobCommand::Crash) => format!("{client} crashes"),
         Command::Job(client, JobCommand::CrashAfterNext) => {
             format!("{client} runs its next line, and crashes")

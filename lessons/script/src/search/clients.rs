@@ -14,7 +14,7 @@ use crate::client::job::JobMemory;
 use crate::client::{Client, Outcome};
 use crate::job::{DURATION_MAX_MS, Interpreter, Next, Response};
 use crate::runner::request::RequestContext;
-use crate::{ClientCommand, Script};
+use crate::{ClientCommand, PlanChange, Script};
 
 /// What can change a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -26,6 +26,7 @@ pub(super) enum Input {
     /// It takes a step without a request.
     Local,
     SlowPayment(Settlement),
+    Plan(PlanChange),
     Crash,
 }
 
@@ -201,7 +202,7 @@ impl<'a> Clients<'a> {
                     reply.map(|reply| Answer::Reply { reply, lamport: 0 }),
                 ))
             }
-            Input::Local | Input::SlowPayment(_) | Input::Crash => None,
+            Input::Local | Input::SlowPayment(_) | Input::Plan(_) | Input::Crash => None,
         };
         let (n_retries, mut line) = (client.job().n_retries, None);
         match input {
@@ -209,6 +210,7 @@ impl<'a> Clients<'a> {
                 line = Some(self.step(position, &mut client, outcome.as_ref(), now_ms)?);
             }
             Input::SlowPayment(settlement) => client.slow_payment(settlement),
+            Input::Plan(change) => client.change_plan(change),
             Input::Crash => client.crash(interpreter, 0),
             Input::Renewal(..) => {}
         }

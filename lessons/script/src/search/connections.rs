@@ -8,8 +8,10 @@ use protocol::trace::ObjectRecord;
 use sql::{Database, Transaction};
 
 use super::Move;
+use super::clients::Input;
 use super::objects::Id;
-use super::system::{State, System};
+use super::system::{START_MS, State, System};
+use crate::PlanChange;
 
 impl System<'_> {
     pub(super) fn database(&self, state: &State) -> Option<&Database> {
@@ -25,6 +27,12 @@ impl System<'_> {
 
     pub(super) fn has_locks(&self, state: &State) -> bool {
         self.transactions(state).iter().any(Transaction::has_locks)
+    }
+
+    /// Whether the client's first statement is under way, although its job still stands on that line.
+    pub(super) fn has_begun(&self, state: &State, client: usize) -> bool {
+        let mut all = self.transactions(state).iter();
+        all.any(|it| it.is_implicit && it.connection.client == self.name(client))
     }
 
     /// The client whose lock this client's statement waits for.
@@ -54,6 +62,45 @@ impl System<'_> {
     pub(super) fn drops(&self, state: &State) -> Vec<Move> {
         let held = self.network.held(state.held).iter().zip(0..);
         held.filter(|(it, _)| self.keeps_locks(state, **it)).map(|it| Move::Drop(it.1)).collect()
+    }
+
+    /// The changes to the plan of the client's next statement that can make a difference. Its order is
+    /// chosen before its stall.
+    pub(super) fn plans(
+        &mut self,
+        state: &State,
+        client: usize,
+    ) -> Result<Vec<PlanChange>, String> {
+        if self.database_node.is_none_or(|node| state.is_down(node)) {
+            return Ok(Vec::new());
+        }
+        let request = self.next_request(state, client)?.map(|it| &self.objects.request(it).1);
+        let (Some(Request::Query(own) | Request::Execute(own)), Some(database)) =
+            (request, self.database(state))
+        else {
+            return Ok(Vec::new());
+        };
+        let all = self.code.model.sql.queries.iter().map(|query| &*query.statement);
+        let (connection, now_ms) =
+            ((own.client.as_str(), own.transaction), START_MS + state.now_ms);
+        let choices = database
+            .choices(connection, (&own.statement, &own.parameters), all, now_ms.cast_signed())
+            .unwrap_or_default();
+        let orders = choices.rotations.into_iter().filter(|_| own.plan.is_default());
+        let stalls = choices.stalls.into_iter().filter(|_| own.plan.stall.is_none());
+        Ok(stalls.map(PlanChange::Stall).chain(orders.map(PlanChange::Reorder)).collect())
+    }
+
+    pub(super) fn change_plan(
+        &mut self,
+        state: &State,
+        client: usize,
+        change: PlanChange,
+    ) -> Result<State, String> {
+        let (mut after, input) = (*state, Input::Plan(change));
+        after.clients[client] =
+            self.clients.take(state.clients[client], input, state.now_ms, &self.objects)?.next;
+        Ok(after)
     }
 
     /// Rolls back what no job and no request has a connection for. `failed` is a client that has just given

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use super::names::Permutation;
 use super::system::{State, System};
-use crate::JobFault;
 use crate::job::Mishap;
+use crate::{JobFault, PlanChange};
 
 /// One thing that happens. A client's number is its position among those that have a job, and an
 /// object's among those declared.
@@ -39,6 +39,8 @@ pub enum Move {
     },
     /// The client's next request, a confirmation, will leave its payment processing.
     SlowPayment(u8, Settlement),
+    /// The client's next request, a statement, will depart from its default plan.
+    Plan(u8, PlanChange),
     /// The client crashes.
     Crash(u8),
     /// The client runs its last line, and crashes before its job counts as done.
@@ -60,6 +62,7 @@ impl Move {
         match self {
             Self::Run(client, mishap) => Self::Run(new(client), mishap),
             Self::SlowPayment(client, settlement) => Self::SlowPayment(new(client), settlement),
+            Self::Plan(client, change) => Self::Plan(new(client), change),
             Self::Crash(client) => Self::Crash(new(client)),
             Self::CrashAtEnd(client) => Self::CrashAtEnd(new(client)),
             Self::Pause(spared) => Self::Pause(
@@ -109,7 +112,7 @@ impl System<'_> {
         nodes.zip(0..).filter(move |(node, _)| state.is_down(*node)).map(|it| Move::Restart(it.1))
     }
 
-    pub(super) fn faults(&self, state: &State) -> Vec<Move> {
+    pub(super) fn faults(&mut self, state: &State) -> Result<Vec<Move>, String> {
         let mut moves = Vec::new();
         let (n_clients, n_objects) = (self.n_clients(), self.objects.nodes.len());
         let runs = |mishap| each(n_clients, move |client| Move::Run(client, Some(mishap)));
@@ -155,6 +158,10 @@ impl System<'_> {
         if !state.must_wait {
             moves.extend(self.delays(state));
         }
-        moves
+        // A healthy PostgreSQL may choose any plan, so no model can leave these out.
+        for (client, number) in (0..n_clients).zip(0..) {
+            moves.extend(self.plans(state, client)?.into_iter().map(|it| Move::Plan(number, it)));
+        }
+        Ok(moves)
     }
 }

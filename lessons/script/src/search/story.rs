@@ -6,7 +6,7 @@ use protocol::provider::Settlement;
 use super::system::{self, State, System};
 use super::{Mishap, Move};
 use crate::client::renewal_period_ms;
-use crate::{Command, JobCommand, duration_text};
+use crate::{Command, JobCommand, PlanChange, duration_text};
 
 /// Begins the ID of each step.
 const STEP_PREFIX: &str = "found-";
@@ -152,7 +152,9 @@ impl Story<'_, '_> {
                 }
                 let process = |state| self.system.job(state, client).1.process();
                 self.resending.retain(|other| *other != client);
-                self.resending.extend((process(before) == process(after)).then_some(client));
+                let has_stalled = self.system.job(before, client).1.plan.stall.is_some();
+                let is_resent = process(before) == process(after) && !has_stalled;
+                self.resending.extend(is_resent.then_some(client));
             }
             Move::SlowPayment(client, settlement) => {
                 self.begin_line(client.into(), before);
@@ -161,6 +163,7 @@ impl Story<'_, '_> {
                 let name = self.system.clients.interpreters[usize::from(client)].client.clone();
                 self.push(Command::Job(name, JobCommand::SlowPayment(settlement)).to_string());
             }
+            Move::Plan(client, change) => self.change_plan(client.into(), change, before),
             Move::Deliver(_) | Move::Drop(_) => {
                 self.release(position, matches!(next, Move::Drop(_)))
             }
@@ -217,9 +220,9 @@ impl Story<'_, '_> {
         let is_retry = self.retrying.extract_if(.., |other| *other == client).count() > 0;
         // After a lost message, the `finally` lines or a resend still belong to the same turn.
         let is_own = self.steps.last().is_some_and(|last| last.client == Some(client));
-        let is_resuming = before.is_paused[client] && job.settlement.is_none();
+        let is_resuming = before.is_paused[client] && !job.is_about_to_send();
         if is_retry || !is_own || is_resuming {
-            let action = match job.is_working() {
+            let action = match job.is_working() || self.system.has_begun(before, client) {
                 _ if is_resuming => "resumes".to_owned(),
                 _ if is_retry => "tries again".to_owned(),
                 _ if self.resending.contains(&client) => "sends its request again".to_owned(),
@@ -252,6 +255,17 @@ impl Story<'_, '_> {
         };
         let command = mishap.command(&name, late.is_some());
         self.fault(client, &format!("{clause} its {verb} request"), command);
+    }
+
+    fn change_plan(&mut self, client: usize, change: PlanChange, before: &State) {
+        self.begin_line(client, before);
+        let (interpreter, job) = self.system.job(before, client);
+        let verb = interpreter.place(job).map_or("", |it| it.call);
+        self.end_turn(&match change {
+            PlanChange::Reorder(_) => format!("its {verb} finds its rows in another order"),
+            PlanChange::Stall(_) => format!("its {verb} stalls"),
+        });
+        self.push(Command::Job(interpreter.client.clone(), JobCommand::Plan(change)).to_string());
     }
 
     fn release(&mut self, position: usize, is_dropped: bool) {

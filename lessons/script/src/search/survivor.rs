@@ -132,7 +132,7 @@ impl Run<'_> {
             }
             Cue::Other(next) => {
                 let (free, faults) =
-                    (self.system.moves(&self.state, None), self.system.faults(&self.state));
+                    (self.system.moves(&self.state, None), self.system.faults(&self.state)?);
                 let has_played =
                     (free.contains(&next) || faults.contains(&next)) && self.play(next)?;
                 Ok(has_played || !next.is_fault())

@@ -132,14 +132,19 @@ impl<'a> System<'a> {
 
     /// `None` if the move is not possible, or changes nothing.
     pub(super) fn apply(&mut self, state: &State, next: Move) -> Result<Option<Step>, String> {
-        // A slow payment belongs to its confirmation, so nothing comes between them.
-        let is_paying = |client: &usize| self.job(state, *client).1.settlement.is_some();
-        let payer = (0..self.n_clients()).find(is_paying);
+        // A slow payment or a plan belongs to its request, so nothing comes between them.
+        let sender = (0..self.n_clients()).find(|it| self.job(state, *it).1.is_about_to_send());
         let after = match next {
-            Move::Run(client, mishap) if payer == Some(client.into()) => {
+            Move::Run(client, mishap) if sender == Some(client.into()) => {
                 return self.run(state, client.into(), mishap);
             }
-            _ if payer.is_some() => None,
+            Move::Plan(client, change)
+                if sender.is_none_or(|it| it == usize::from(client)) && !state.must_wait =>
+            {
+                Some(self.change_plan(state, client.into(), change)?)
+            }
+            Move::Plan(..) => None,
+            _ if sender.is_some() => None,
             Move::Wait | Move::ExpireKey | Move::Delay(_) | Move::Skip(_) => {
                 self.wait(state, next)?
             }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use sql::{Datum, ResultSet, Schema, Statement, Transaction};
+use sql::{Datum, Plan, ResultSet, Schema, Statement, Transaction};
 use strum::IntoStaticStr;
 
 use crate::ids::Label;
@@ -47,6 +47,9 @@ pub struct Execute {
     /// The value of each parameter.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parameters: Vec<Datum>,
+    /// Makes it stall, or visit its rows in another order.
+    #[serde(default, skip_serializing_if = "Plan::is_default")]
+    pub plan: Plan,
 }
 
 /// Commits a transaction, or rolls it back.
@@ -128,10 +131,10 @@ pub enum DatabaseReply {
         /// A count of 0.
         result: ResultSet,
     },
-    /// Another transaction has a lock that the statement needs.
+    /// The statement has yet to finish.
     Waiting {
-        /// That transaction's client.
-        blocker: String,
+        /// The client that has a lock which it needs, or null if its plan has stalled it.
+        blocker: Option<String>,
     },
     /// The request has failed, and its transaction can only roll back.
     Failed {

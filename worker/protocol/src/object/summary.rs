@@ -253,7 +253,7 @@ impl Reply {
             }
             Self::Provider(ProviderReply::Unknown) => "unknown draft".to_owned(),
             Self::Database(DatabaseReply::Applied) => "committed".to_owned(),
-            Self::Database(DatabaseReply::Waiting { blocker }) => {
+            Self::Database(DatabaseReply::Waiting { blocker: Some(blocker) }) => {
                 format!("waiting · for {blocker}")
             }
             Self::Database(DatabaseReply::Failed { error }) => format!("failed · {}", error.code),

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::transaction::Touch;
-use super::{Connection, Database, Executed, Halt, ResultSet, Row, RowId, Transaction};
+use super::{Connection, Database, Executed, Halt, Plan, ResultSet, Row, RowId, Transaction};
 use crate::expression::Scope;
 use crate::{
     Action, Assignment, Datum, Error, Expression, Locking, Order, Statement, Table, state,
@@ -32,6 +32,8 @@ pub(super) struct Progress {
     pub(super) n_earlier: usize,
     /// How many unique indexes its latest write has entered, unless that has entered them all.
     pub(super) n_indexed: Option<usize>,
+    /// How many rows are left when it stalls, if it has yet to.
+    pub(super) stalls_at: Option<usize>,
     /// The transaction that it waits for. Once that has ended, it can go on.
     pub(super) blocker: Option<Connection>,
 }
@@ -51,15 +53,17 @@ impl Progress {
         own: &Transaction,
         statement: &Arc<Statement>,
         parameters: &[Datum],
+        plan: Plan,
     ) -> Result<Self, Error> {
         let pending = match &statement.action {
             Action::AdvisoryLock { .. } => Vec::new(),
             Action::Insert { rows, .. } => database.propose(own, statement, rows, parameters)?,
-            _ => snapshot(database, own, statement, parameters)?,
+            _ => snapshot(database, own, statement, parameters, plan.rotation)?,
         };
         Ok(Self {
             statement: Arc::clone(statement),
             parameters: parameters.to_vec(),
+            stalls_at: plan.stall.map(|n_rows| pending.len().saturating_sub(n_rows.into())),
             pending,
             done: Vec::new(),
             n_earlier: own.touches.len(),
@@ -75,7 +79,7 @@ impl Progress {
 
 /// Runs a `SELECT` on the committed rows, without locks or parameters.
 pub(super) fn read(database: &Database, statement: &Statement) -> Result<ResultSet, Error> {
-    let mut rows = snapshot(database, &Transaction::default(), statement, &[])?;
+    let mut rows = snapshot(database, &Transaction::default(), statement, &[], 0)?;
     if let Action::Select { limit: Some(limit), .. } = statement.action {
         rows.truncate(limit);
     }
@@ -84,11 +88,12 @@ pub(super) fn read(database: &Database, statement: &Statement) -> Result<ResultS
 }
 
 /// The rows that match a statement's `WHERE` now, in the order in which it visits them.
-fn snapshot(
+pub(super) fn snapshot(
     database: &Database,
     own: &Transaction,
     statement: &Statement,
     parameters: &[Datum],
+    rotation: u8,
 ) -> Result<Vec<Row>, Error> {
     let (position, table) = database.table_of(statement)?;
     let scope = Scope { table: Some(table), parameters, now_ms: own.began_ms, ..Scope::default() };
@@ -98,9 +103,18 @@ fn snapshot(
             rows.push(row);
         }
     }
-    let order = if let Action::Select { order, .. } = &statement.action { &order[..] } else { &[] };
-    let order = order.iter().map(|Order { column, is_descending }| (column, *is_descending));
-    let order = Vec::from_iter(order.chain(table.primary_key.iter().map(|it| (it, false))));
+    sort(&mut rows, table, &Vec::from_iter(table.primary_key.iter().map(|it| (it, false))));
+    let n_moved = usize::from(rotation).min(rows.len());
+    rows.rotate_left(n_moved);
+    if let Action::Select { order, .. } = &statement.action {
+        let order = order.iter().map(|Order { column, is_descending }| (column, *is_descending));
+        sort(&mut rows, table, &Vec::from_iter(order));
+    }
+    Ok(rows)
+}
+
+/// A stable sort by these columns, each of which is descending or not.
+fn sort(rows: &mut [Row], table: &Table, order: &[(&String, bool)]) {
     rows.sort_by(|one, other| {
         let mut orders = order.iter().filter_map(|(column, is_descending)| {
             let position = table.position(column)?;
@@ -109,7 +123,6 @@ fn snapshot(
         });
         orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
     });
-    Ok(rows)
 }
 
 fn result(statement: &Statement, found: &[Row], scope: Scope<'_>) -> Result<ResultSet, Error> {
@@ -154,15 +167,24 @@ impl<'a> Execution<'a> {
         while let Some(row) = self.progress.pending.first().cloned()
             && limit != Some(self.progress.done.len())
         {
+            self.stall(self.progress.pending.len())?;
             self.visit(&statement, row)?;
             self.progress.pending.remove(0);
             self.enter_indexes()?;
         }
+        self.stall(0)?;
         Ok(Executed {
             result: result(&statement, &self.progress.done, self.scope(&[]))?,
             found: self.progress.done.iter().map(|row| row.id).collect(),
             changes: self.database.changes(self.own, self.progress.n_earlier),
         })
+    }
+
+    fn stall(&mut self, n_left: usize) -> Result<(), Halt> {
+        match self.progress.stalls_at.take_if(|at| *at >= n_left) {
+            Some(_) => Err(Halt::Stalled(self.progress.done.len())),
+            None => Ok(()),
+        }
     }
 
     /// Does the statement's work on one row. If that has to wait, it has done nothing yet.

@@ -7,7 +7,7 @@ use sqlparser::ast::{
 };
 
 use super::expression::{Checker, SUBQUERY, arguments, function_name};
-use super::{Parsed, identifier, plain_name, reject, unsupported};
+use super::{NO_SAVEPOINT, Parsed, identifier, plain_name, reject, unsupported};
 use crate::{
     Action, Assignment, Datum, Expression, Locking, OnConflict, Order, Output, Query, Schema,
     Statement, Type,
@@ -27,6 +27,11 @@ pub(super) fn parse(
         ast::Statement::Update(update) => checker.update(update, schema)?,
         ast::Statement::Delete(delete) => checker.delete(delete, schema)?,
         ast::Statement::Insert(insert) => checker.insert(insert, schema)?,
+        ast::Statement::Savepoint { .. }
+        | ast::Statement::ReleaseSavepoint { .. }
+        | ast::Statement::Rollback { savepoint: Some(_), .. } => {
+            return Err(NO_SAVEPOINT.to_owned());
+        }
         ast::Statement::StartTransaction { .. }
         | ast::Statement::Commit { .. }
         | ast::Statement::Rollback { .. } => {
@@ -71,7 +76,8 @@ impl<'a> Checker<'a> {
         if !statement.is_aggregate() {
             Ok(statement)
         } else if !is_plain {
-            Err("an aggregate can't have `FOR UPDATE`, `ORDER BY` or `LIMIT`: select the rows instead".to_owned())
+            let alternative = "select the rows, and take their `length`";
+            unsupported("an aggregate with `FOR UPDATE`, `ORDER BY` or `LIMIT`", alternative)
         } else if statement.output.iter().flatten().any(|(_, value)| has_bare_column(value)) {
             Err("this selects a column beside an aggregate: use two statements".to_owned())
         } else {

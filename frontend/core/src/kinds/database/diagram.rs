@@ -8,7 +8,9 @@ use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
 use crate::playback::{Names, Object, Snapshot, State, Tone};
 use crate::wording::count;
-use crate::wording::stores::{VALUES_MAX, error_name, only_row, outcome, pairs};
+use crate::wording::stores::{
+    VALUES_MAX, error_name, is_granted, only_row, outcome, pairs, progress,
+};
 
 /// A card lists the rows of a table that has at most this many, and otherwise counts them.
 const LISTED_ROWS_MAX: usize = 2;
@@ -22,12 +24,16 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Opt
             {
                 format!(": {}", pairs(values.iter().map(|(column, value)| (column, value))))
             }
+            _ if statement.table.is_none() => {
+                if is_granted(result) { ": granted" } else { ": busy" }.to_owned()
+            }
             _ => format!(
                 ": {}",
                 only_row(statement, result).unwrap_or_else(|| outcome(statement, result))
             ),
         },
         (Request, StatementBlocked { blocker, .. }) => format!(": waits for {}", blocker.client),
+        (Request, StatementStalled { n_rows, .. }) => format!(": stalls {}", progress(*n_rows)),
         (Response, StatementFailed { error, .. }) => format!("error: {}", error_name(error)),
         (Note, TransactionRolledBack { connection, .. }) => {
             format!("{}'s transaction rolls back", connection.client)

@@ -234,8 +234,8 @@ fn skip(voice: Voice<'_>, index: usize, line: usize) -> String {
         {
             format!("exited early because `{}`", literal(condition))
         }
-        TraceKind::JobMoved { turn: JobTurn::Stops, .. }
-        | TraceKind::JobMoved { condition: Some(_), .. } => format!("exited early{place}"),
+        TraceKind::JobMoved { turn: JobTurn::Stops, .. } => format!("exited early{place}"),
+        TraceKind::JobMoved { condition: Some(_), .. } => format!("skipped the rest{place}"),
         _ => format!("skipped the code behind the condition{place}"),
     }
 }

@@ -217,12 +217,21 @@ impl<'a> Voice<'a> {
                     format!("{verb} {found} in `{}`", literal(it))
                 })
             }
+            StatementBlocked { blocker, .. } => {
+                format!("waited for {}'s lock", literal(&blocker.client))
+            }
+            StatementStalled { n_rows, .. } => {
+                return (self.request(index), format!("stalled {}", stores::progress(*n_rows)));
+            }
             KeyRemoved { key, is_eviction } => {
                 let fate = if *is_eviction { "was evicted" } else { "expired" };
                 return (format!("key `{key}`"), fate.to_owned());
             }
             KeyChanged { key, value: None, .. } => format!("deleted key `{key}`"),
             KeyChanged { operation: Verb::Expire, key, .. } => format!("gave key `{key}` a TTL"),
+            KeyChanged { operation: Verb::Incr, key, value: Some(value), ttl_ms: None } => {
+                format!("{wrote} {} without a TTL", stores::entry(key.as_str(), value))
+            }
             KeyChanged { key, value: Some(value), .. } => {
                 format!("{wrote} {}", stores::entry(key.as_str(), value))
             }

@@ -76,6 +76,9 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn finish(mut self) -> Cause {
+        if self.has_rule {
+            self.statements();
+        }
         // Of two flaws of one kind, the one that is nearer to the result was found first.
         self.flaws.sort_by_key(|flaw| flaw.kind.rank());
         match self.flaws.first() {

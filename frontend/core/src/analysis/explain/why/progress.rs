@@ -143,6 +143,11 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             "Another transaction has a lock that {client}'s statement needs, and keeps it until it \
              commits or rolls back."
         ),
+        StatementStalled { .. } => {
+            "A statement is not atomic: it finds its rows, locks them one at a time, and then commits. \
+             Other statements can run in between."
+                .to_owned()
+        }
         TransactionCommitted { .. } => {
             format!("All of {client}'s writes became visible at once, and its locks were released.")
         }

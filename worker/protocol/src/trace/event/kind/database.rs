@@ -27,6 +27,12 @@ macro_rules! events {
                 statement: Box<LoggedStatement>,
                 blocker: sql::Connection,
             },
+            /// A statement has stopped halfway, as its plan says.
+            StatementStalled {
+                statement: Box<LoggedStatement>,
+                /// How many rows it has returned or changed so far.
+                n_rows: usize,
+            },
             /// A statement or a commit has failed, which undoes its transaction.
             StatementFailed {
                 operation: Verb,
@@ -62,7 +68,7 @@ pub(super) fn facts(event: &TraceKind) -> Facts<'_> {
                 _ => facts.with(Update, &Code::Modified),
             }
         }
-        StatementBlocked { statement, .. } => {
+        StatementBlocked { statement, .. } | StatementStalled { statement, .. } => {
             Facts::of(statement.operation()).with(Other, &Code::Waiting)
         }
         StatementFailed { operation, .. } => Facts::of(operation).with(Rejection, &Code::Failed),
