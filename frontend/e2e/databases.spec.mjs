@@ -25,7 +25,7 @@ test("FOR UPDATE fixes a consumer, and a live run shows who waits for whom", () 
     await new LessonPage(page).settled();
     const diagram = page.getByRole("region", { name: "Diagram" });
     assert.match((await rowsIn(diagram)).join("\n"), /waits for A/);
-    await diagram.getByText("stock: units = 9").waitFor();
+    await diagram.getByText("stock: units = 9", { exact: true }).waitFor();
     await assertAccessible(page, "two transactions");
     await page.reload();
     await says(page, HOLDS);
@@ -62,7 +62,7 @@ test("only a model with a database downloads the parser for SQL, and a failed do
 test("a learner fixes a rejected review, and the fix outlasts the dialog", () =>
   browser.visit({ viewport: { width: 390, height: 664 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("do-you-need-a-lock?step=redis");
+    await lesson.open("do-you-need-a-lock?rules=locks&step=redis");
     await lesson.asked();
     assert.equal(await button(page, "Type a fix").count(), 0);
     await lesson.answer(/^Reject\. An expired holder/);
