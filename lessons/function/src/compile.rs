@@ -2,8 +2,8 @@
 //!
 //! [`nesting`] rejects input that would overflow the parser's stack. [`top_level`] then finds the file's
 //! names, and compiles its functions through [`statement`], [`expression`] and [`call`], with the
-//! variables in [`scope`] and the SQL in [`database`]. [`liveness`] finds the variables that a waiting process can forget. Finally,
-//! [`declare`] runs the top level.
+//! variables in [`scope`] and the SQL in [`database`]. [`liveness`] finds the variables that a waiting
+//! process can forget. Finally, [`declare`] runs the top level.
 //!
 //! Invariant: a construct that is not in the subset is an error that names an alternative. Compiling
 //! goes on after it, so that one pass reports every such error.

@@ -29,6 +29,11 @@ pub struct Error {
 }
 
 impl Error {
+    /// Whether a constraint has rejected a write, which is SQLSTATE class 23.
+    pub fn is_violation(&self) -> bool {
+        self.code.starts_with("23")
+    }
+
     pub(crate) fn new(code: &str, message: impl Into<String>) -> Self {
         Self { code: code.to_owned(), message: message.into() }
     }

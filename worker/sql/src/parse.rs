@@ -47,7 +47,7 @@ pub fn setup(text: &str) -> Result<Setup, String> {
             ast::Statement::CreateIndex(_) => {
                 return unsupported(
                     "`CREATE INDEX`",
-                    "put `UNIQUE (…)` in its table, or remove it",
+                    "only a unique index matters, as `UNIQUE (…)` in its table, which can't have a `WHERE`",
                 );
             }
             _ => return unsupported("this statement here", "use `CREATE TABLE` and `INSERT`"),

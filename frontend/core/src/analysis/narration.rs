@@ -89,7 +89,7 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
             format!("Assertion “{}”.", literal(&rule.title))
         }
         TraceKind::RuleStated { rule } => {
-            format!("Rule “{}”: `{}`.", literal(&rule.title), rule_formula(rule))
+            format!("Rule “{}”: `{}`.", literal(&rule.title), literal(&rule_formula(rule)))
         }
         TraceKind::ValuesNamed { key, names } => {
             let names = Vec::from_iter(names.iter().map(|name| format!("`{name}`")));

@@ -26,7 +26,9 @@ pub(crate) fn written(writes: &[RowChange]) -> String {
             ChangeKind::Delete => {
                 parts.push(format!("the deletion of {} in `{table}`", rows("row")))
             }
-            ChangeKind::Update => parts.extend(run.iter().flat_map(|it| &it.values).map(value)),
+            ChangeKind::Update => parts.extend(run.iter().flat_map(|row| {
+                row.values.iter().map(move |it| value(it) + &literal(&in_row(row)))
+            })),
         }
     }
     parts.dedup();
@@ -64,6 +66,14 @@ pub(crate) fn outcome(statement: &LoggedStatement, result: &ResultSet) -> String
         None => if is_granted(result) { "the lock" } else { "no lock" }.to_owned(),
         _ if result.count == 0 => "no row".to_owned(),
         _ => count(result.count, "row"),
+    }
+}
+
+/// ` in row 2`, if a table has several rows that a key tells apart.
+pub(crate) fn in_row(RowChange { key, has_siblings, .. }: &RowChange) -> String {
+    match *has_siblings && !key.is_empty() {
+        true => format!(" in row {}", Vec::from_iter(key.iter().map(Datum::to_string)).join(", ")),
+        false => String::new(),
     }
 }
 

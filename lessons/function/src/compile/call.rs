@@ -221,7 +221,7 @@ impl<'a> Compiler<'a> {
             None if Kind::VARIANTS.iter().any(|kind| kind.call(name).is_ok()) => Ok(()),
             None => Err(format!(
                 "a model can't use the method `{name}`, because only its objects have methods: use \
-                 `for…of`, `...` or a template literal"
+                 `for…of`, a spread or a template literal"
             )),
         };
         self.expression(object);

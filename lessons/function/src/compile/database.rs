@@ -7,7 +7,7 @@ use oxc_ast::ast::{
     Argument, ArrowFunctionBody, ArrowFunctionExpression, CallExpression, Expression,
     TaggedTemplateExpression, TemplateLiteral,
 };
-use oxc_span::{GetSpan, Span};
+use oxc_span::{ContentEq as _, GetSpan, Span};
 use sql::{Query, Schema, Setup, View};
 
 use super::Compiler;
@@ -105,6 +105,18 @@ impl<'a> Compiler<'a> {
             return self.error(it, "only a client's `async` function can run a statement: a rule reads one value with `sql.value`");
         }
         self.check_promise(it, is_awaited);
+        let is_helper = |value: &&Expression<'a>| {
+            matches!(value, Expression::CallExpression(call)
+                if self.kind_of(&call.callee) == Some(Kind::Database)
+                    || call.callee.content_eq(&it.tag))
+        };
+        if let Some(helper) = values.iter().find(is_helper) {
+            return self.reject(
+                helper,
+                "a helper of Postgres.js",
+                "list the values, as in `IN (${a}, ${b})`",
+            );
+        }
         let parsed = self
             .parse(&it.quasi, |parser, text, schema| (parser.query)(text, values.len(), schema));
         let Some((query, sql)) = parsed else { return };
@@ -183,8 +195,7 @@ impl<'a> Compiler<'a> {
             [body] => body,
             [Argument::StringLiteral(options), body] if is_default(options.value.as_str()) => body,
             [options, _] => {
-                let alternative =
-                    "it checks `READ COMMITTED`, so lock what you read with `FOR UPDATE`";
+                let alternative = "remove them to check this code at `READ COMMITTED`";
                 return self.reject(options, "other isolation levels or options", alternative);
             }
             _ => return self.error(call, "write `sql.begin(async (tx) => { … })`"),

@@ -169,6 +169,9 @@ pub struct LoggedStatement {
     /// Whether it is part of a transaction. Otherwise it commits by itself.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_in_transaction: bool,
+    /// Whether its plan has changed the order of its rows.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub is_reordered: bool,
 }
 
 /// Why a transaction was rolled back.
@@ -226,13 +229,14 @@ impl DatabaseReply {
 }
 
 impl From<&Execute> for LoggedStatement {
-    fn from(Execute { statement, transaction, .. }: &Execute) -> Self {
+    fn from(Execute { statement, transaction, plan, .. }: &Execute) -> Self {
         Self {
             summary: statement.summary(),
             table: statement.table.clone(),
             is_write: statement.is_write(),
             is_aggregate: statement.is_aggregate(),
             is_in_transaction: transaction.is_some(),
+            is_reordered: plan.rotation > 0,
         }
     }
 }

@@ -15,6 +15,9 @@ pub struct RowChange {
     pub table: String,
     /// The values of its primary key.
     pub key: Vec<Datum>,
+    /// Whether its table has other committed rows.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub has_siblings: bool,
     /// How it has changed.
     pub change: ChangeKind,
     /// The other columns that have a new value.
@@ -55,6 +58,7 @@ impl Database {
                 row,
                 table: table.name.clone(),
                 key: table.project(values, &table.primary_key).into_iter().cloned().collect(),
+                has_siblings: self.rows.iter().any(|it| it.id.table == row.table && it.id != row),
                 change,
                 values: ((0..values.len()).filter(|position| is_new(*position)))
                     .map(|it| (table.columns[it].name.clone(), values[it].clone()))

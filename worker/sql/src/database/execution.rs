@@ -34,6 +34,8 @@ pub(super) struct Progress {
     pub(super) n_indexed: Option<usize>,
     /// How many rows are left when it stalls, if it has yet to.
     pub(super) stalls_at: Option<usize>,
+    /// Whether its `ON CONFLICT` had found nothing for the next row, before it stalled.
+    pub(super) has_checked: bool,
     /// The transaction that it waits for. Once that has ended, it can go on.
     pub(super) blocker: Option<Connection>,
 }
@@ -68,6 +70,7 @@ impl Progress {
             done: Vec::new(),
             n_earlier: own.touches.len(),
             n_indexed: None,
+            has_checked: false,
             blocker: None,
         })
     }
@@ -181,10 +184,11 @@ impl<'a> Execution<'a> {
     }
 
     fn stall(&mut self, n_left: usize) -> Result<(), Halt> {
-        match self.progress.stalls_at.take_if(|at| *at >= n_left) {
-            Some(_) => Err(Halt::Stalled(self.progress.done.len())),
-            None => Ok(()),
+        if self.progress.stalls_at.take_if(|at| *at >= n_left).is_none() {
+            return Ok(());
         }
+        self.progress.has_checked = self.next_row_is_free();
+        Err(Halt::Stalled(self.progress.done.len()))
     }
 
     /// Does the statement's work on one row. If that has to wait, it has done nothing yet.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::execution::Execution;
 use super::{Database, Halt, ROWS_MAX, Row, RowId, Transaction};
 use crate::expression::Scope;
-use crate::{Assignment, Datum, Error, Locking, OnConflict, Statement, state};
+use crate::{Action, Assignment, Datum, Error, Locking, OnConflict, Statement, Table, state};
 
 impl Database {
     /// The rows that an insert would add, with their defaults.
@@ -72,14 +72,34 @@ impl Execution<'_> {
         let Some(OnConflict { key: target, assignments }) = on_conflict else {
             return Ok(self.put(row)?);
         };
-        for (index, key) in table.keys().enumerate() {
-            if (target.is_empty() || key == target)
-                && let Some(id) = self.conflict(&row, index, key)?
-            {
-                return self.resolve(id, &row.values, assignments);
+        // After its check, the row enters every index, and only those of its target forgive a duplicate.
+        for (index, key) in table.keys().enumerate().filter(|it| !is_target(it.1, target)) {
+            if self.progress.has_checked && self.conflict(&row, index, key)?.is_some() {
+                return Err(duplicate(table, key).into());
             }
         }
-        Ok(self.put(row)?)
+        self.progress.has_checked = false;
+        match self.targeted(&row, target)? {
+            Some(id) => self.resolve(id, &row.values, assignments),
+            None => Ok(self.put(row)?),
+        }
+    }
+
+    /// The row that an `ON CONFLICT` with this target finds.
+    fn targeted(&self, row: &Row, target: &[String]) -> Result<Option<RowId>, Halt> {
+        let keys = self.table_of(row.id).keys().enumerate().filter(|it| is_target(it.1, target));
+        let mut found = keys.filter_map(|(index, key)| self.conflict(row, index, key).transpose());
+        found.next().transpose()
+    }
+
+    /// Whether the statement has an `ON CONFLICT` that finds nothing for its next row.
+    pub(super) fn next_row_is_free(&self) -> bool {
+        let Action::Insert { on_conflict: Some(on_conflict), .. } = &self.progress.statement.action
+        else {
+            return false;
+        };
+        let next = self.progress.pending.first();
+        next.is_some_and(|row| self.targeted(row, &on_conflict.key) == Ok(None))
     }
 
     /// Applies `ON CONFLICT` to the row that has the key. `DO UPDATE` locks it even if its `WHERE` is false.
@@ -112,9 +132,7 @@ impl Execution<'_> {
         for (index, key) in table.keys().enumerate().skip(first) {
             self.progress.n_indexed = Some(index);
             if self.conflict(&row, index, key)?.is_some() {
-                let (table, key) = (&table.name, key.join("` and `"));
-                let message = format!("`{table}` already has a row with this `{key}`");
-                return Err(Error::new(state::UNIQUE_VIOLATION, message).into());
+                return Err(duplicate(table, key).into());
             }
         }
         self.progress.n_indexed = None;
@@ -147,4 +165,14 @@ impl Execution<'_> {
         }
         Ok(rival)
     }
+}
+
+/// Whether an `ON CONFLICT` with this target is about the unique index on `key`.
+pub(super) fn is_target(key: &[String], target: &[String]) -> bool {
+    target.is_empty() || key == target
+}
+
+fn duplicate(table: &Table, key: &[String]) -> Error {
+    let message = format!("`{}` already has a row with this `{}`", table.name, key.join("` and `"));
+    Error::new(state::UNIQUE_VIOLATION, message)
 }

@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::execution::snapshot;
+use super::insert::is_target;
 use super::{Database, Transaction};
 use crate::{Action, Datum, Error, Expression, Locking, Statement};
 
@@ -69,11 +70,15 @@ impl Database {
         if n_rows == 0 || matches!(statement.action, Action::Select { locking: None, .. }) {
             return Ok(Choices { rotations, stalls: Vec::new() });
         }
-        // Before the first row, a statement has already taken its snapshot, its time or its serial number.
+        // Before the first row, a statement has already taken its snapshot, its time or its serial number,
+        // or has checked for a conflict.
+        let has_other_index = matches!(&statement.action, Action::Insert { on_conflict: Some(it), .. }
+            if table.keys().any(|key| !is_target(key, &it.key)));
         let is_now = |it: &Expression| *it == Expression::Now;
         let draws = matches!(statement.action, Action::Insert { .. })
             && table.columns.iter().any(|it| it.is_serial);
         let can_go_stale = statement.visits_several(table)
+            || has_other_index
             || number.is_none()
                 && (draws || statement.expressions().iter().any(|it| it.has(&is_now)));
         // After the last row, only a statement that doesn't wait can tell that the commit is yet to come.

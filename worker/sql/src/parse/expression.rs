@@ -9,7 +9,10 @@ use super::table::type_of;
 use super::{Parsed, identifier, plain_name, reject, unsupported};
 use crate::{Aggregate, Column, Datum, Expression, Operator, Table, Type};
 
-pub(super) const SUBQUERY: (&str, &str) = ("a subquery", "run it first, as a statement of its own");
+pub(super) const SUBQUERY: (&str, &str) = (
+    "a subquery",
+    "run it first, as a statement of its own, which can hide a race on their shared snapshot",
+);
 const FUNCTIONS: &str =
     "the functions are `count`, `sum`, `min`, `max`, `coalesce`, `greatest`, `least` and `now`";
 /// Keeps a statement's JSON within the nesting that its readers accept.
@@ -289,7 +292,8 @@ impl<'a> Checker<'a> {
             _ if name.contains("advisory") => {
                 return unsupported(
                     "a lock here",
-                    "write `SELECT pg_advisory_xact_lock(…)` by itself",
+                    "write `SELECT pg_advisory_xact_lock(…)` by itself, in your real code too, because a \
+                     statement takes its snapshot before it waits",
                 );
             }
             _ => return unsupported(&format!("`{name}`"), FUNCTIONS),

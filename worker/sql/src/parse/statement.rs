@@ -50,7 +50,9 @@ pub(super) fn parse(
 
 impl<'a> Checker<'a> {
     fn select(&mut self, query: &ast::Query, schema: &'a Schema) -> Parsed<Statement> {
-        reject(&[(query.with.is_some(), "`WITH`", "run its parts in turn, in `sql.begin`")])?;
+        let parts =
+            "run its parts in turn, in `sql.begin`, which can hide a race on their shared snapshot";
+        reject(&[(query.with.is_some(), "`WITH`", parts)])?;
         let SetExpr::Select(select) = &*query.body else {
             return unsupported("this kind of query", "write one `SELECT` on one table");
         };

@@ -12,7 +12,7 @@ use script::{Command, Expectation, Script, rule_formula};
 
 use crate::playback::verdict::Finding;
 use crate::playback::{Consequence, Money, Playback, Snapshot, Status, Tone};
-use crate::wording::{dollars, lost_or_created, signed_dollars};
+use crate::wording::{dollars, literal, lost_or_created, signed_dollars};
 
 /// The invariants to feature when no lesson names any, most important first.
 const DEFAULTS: [Invariant; 8] = [
@@ -73,7 +73,7 @@ impl Standing {
             return "This `assert` must hold whenever a client reaches it.".to_owned();
         }
         let when = if rule.is_at_end { "At the end of the run" } else { "After every event" };
-        format!("{when}, `{}` must be true.", rule_formula(rule))
+        format!("{when}, `{}` must be true.", literal(&rule_formula(rule)))
     }
 
     /// Its color, and its name with its status.

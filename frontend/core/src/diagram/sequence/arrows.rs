@@ -250,6 +250,7 @@ impl<'a> Context<'a, '_> {
             | TraceKind::DecisionRefused { .. }
             | TraceKind::RunRefused { .. }
             | TraceKind::RequestExpired { .. } => Tone::Warning,
+            TraceKind::StatementFailed { ref error, .. } if !error.is_violation() => Tone::Warning,
             _ => Tone::Protection,
         };
         self.log.protection_at(index).map_or(default, |shown| shown.tone)

@@ -9,7 +9,7 @@ use crate::kinds::card::{Card, Moment};
 use crate::playback::{Names, Object, Snapshot, State, Tone};
 use crate::wording::count;
 use crate::wording::stores::{
-    VALUES_MAX, error_name, is_granted, only_row, outcome, pairs, progress,
+    VALUES_MAX, error_name, in_row, is_granted, only_row, outcome, pairs, progress,
 };
 
 /// A card lists the rows of a table that has at most this many, and otherwise counts them.
@@ -19,10 +19,11 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Opt
     use TraceKind::*;
     Some(match (place, event) {
         (Request, StatementExecuted { statement, result, writes, .. }) => match &writes[..] {
-            [RowChange { change: ChangeKind::Update, values, .. }]
+            [row @ RowChange { change: ChangeKind::Update, values, .. }]
                 if (1..=VALUES_MAX).contains(&values.len()) =>
             {
-                format!(": {}", pairs(values.iter().map(|(column, value)| (column, value))))
+                let values = pairs(values.iter().map(|(column, value)| (column, value)));
+                format!(": {values}{}", in_row(row))
             }
             _ if statement.table.is_none() => {
                 if is_granted(result) { ": granted" } else { ": busy" }.to_owned()

@@ -8,10 +8,13 @@ use crate::kinds::rule_info::RuleInfo;
 use crate::playback::{Names, Object};
 use crate::wording::stores::error_name;
 
-/// The error's code, and its name.
+/// The request, and its error.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
-    let TraceKind::StatementFailed { error, .. } = event else { return None };
-    Some((fact("SQLSTATE", &error.code), fact("cause", error_name(error))))
+    let TraceKind::StatementFailed { operation, error } = event else { return None };
+    Some((
+        fact("request", operation),
+        fact("error", format!("{} ({})", error_name(error), error.code)),
+    ))
 }
 
 /// Always `None`: a database has no rule to turn off.

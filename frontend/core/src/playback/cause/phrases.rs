@@ -9,6 +9,7 @@ use protocol::trace::field::record_field;
 use protocol::trace::{Basis, Verb};
 
 use super::sender;
+use super::statements::is_reordered;
 use crate::playback::trip::Message;
 use crate::playback::{Code, Names, Playback};
 use crate::wording::{dollars, key_or_draft, list, literal, message_name, signed_dollars, stores};
@@ -243,7 +244,9 @@ impl<'a> Voice<'a> {
             _ => format!("sent its {} to {object}", self.noun(index)),
         };
         let place = if is_client { place } else { String::new() };
-        (self.actor(index), predicate + &place)
+        let order =
+            if is_reordered(&event.kind) { " (with its rows in another order)" } else { "" };
+        (self.actor(index), predicate + &place + order)
     }
 
     /// Why the request at `index` was rejected, if its event says more than that.

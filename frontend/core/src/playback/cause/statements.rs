@@ -1,47 +1,50 @@
-//! Adds what has gone wrong inside a database: a deadlock, an error that was swallowed, or a stall.
+//! Adds what has gone wrong inside a database: an error, a deadlock, a stall or another order of rows.
 
-use protocol::trace::TraceKind::{StatementBlocked, StatementFailed, StatementStalled};
-use sql::state::{DEADLOCK_DETECTED, IN_FAILED_SQL_TRANSACTION};
+use protocol::trace::TraceKind::{self, *};
+use sql::state::DEADLOCK_DETECTED;
 
 use super::walk::Walk;
 use super::{FlawKind, Link, LinkKind};
 
+pub(super) fn is_reordered(event: &TraceKind) -> bool {
+    matches!(event, StatementExecuted { statement, .. } | StatementBlocked { statement, .. }
+        if statement.is_reordered)
+}
+
 impl Walk<'_> {
     pub(super) fn statements(&mut self) {
         let (log, requests) = (self.log, self.requests());
-        let request = |at: usize| requests.behind(log, at);
-        let client = |at: usize| request(at).map(|it| it.client);
+        // A client that starts over may well recover from its error.
+        let is_final = |at: usize| {
+            requests.behind(log, at).is_some_and(|own| {
+                requests.later(own.client, own.sent).all(|it| it.attempt == own.attempt)
+            })
+        };
         for at in self.start..self.end {
-            let earlier = (self.start..at).rev();
             match &log.at(at).kind {
-                StatementStalled { .. } => self.add(at, LinkKind::Update),
-                // A client that goes on after its deadlock may well recover from it.
-                StatementFailed { error, .. }
-                    if error.code == DEADLOCK_DETECTED
-                        && request(at).is_some_and(|own| {
-                            requests.later(own.client, own.sent).all(|it| it.attempt == own.attempt)
-                        }) =>
-                {
-                    let mut waits = Vec::new();
-                    for wait in
-                        earlier.filter(|it| matches!(log.at(*it).kind, StatementBlocked { .. }))
-                    {
-                        if waits.iter().all(|other| client(*other) != client(wait)) {
-                            waits.push(wait);
-                        }
-                    }
-                    self.add_flaw(
-                        FlawKind::Deadlock,
-                        waits.into_iter().chain([at]).map(Link::update),
-                    );
+                StatementFailed { .. } if !is_final(at) => {}
+                StatementFailed { error, .. } if error.code == DEADLOCK_DETECTED => {
+                    self.deadlock(at)
                 }
-                StatementFailed { error, .. } if error.code == IN_FAILED_SQL_TRANSACTION => {
-                    let mut own = earlier.filter(|it| client(*it) == client(at));
-                    let first = own.find(|it| matches!(log.at(*it).kind, StatementFailed { .. }));
-                    first.into_iter().chain([at]).for_each(|it| self.add(it, LinkKind::Update));
-                }
+                StatementFailed { .. } | StatementStalled { .. } => self.add(at, LinkKind::Update),
+                other if is_reordered(other) => self.add(at, LinkKind::Update),
                 _ => {}
             }
         }
+    }
+
+    /// Adds the error at `index`, with each client's latest wait before it.
+    fn deadlock(&mut self, index: usize) {
+        let (log, requests) = (self.log, self.requests());
+        let client = |at: usize| requests.behind(log, at).map(|it| it.client);
+        let mut waits = Vec::new();
+        for at in (self.start..index).rev() {
+            if matches!(log.at(at).kind, StatementBlocked { .. })
+                && waits.iter().all(|other| client(*other) != client(at))
+            {
+                waits.push(at);
+            }
+        }
+        self.add_flaw(FlawKind::Deadlock, waits.into_iter().chain([index]).map(Link::update));
     }
 }

@@ -28,6 +28,7 @@ fn sql_that_the_model_would_not_run_as_postgresql_does_is_an_error() {
         ("INSERT INTO t SELECT * FROM t", "`INSERT … SELECT`"),
         ("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "READ COMMITTED"),
         ("BEGIN", "sql.begin"),
+        ("DELETE FROM t WHERE n IN ${sql([1, 2])}", "list the values"),
         ("SAVEPOINT s", "savepoint"),
         ("ROLLBACK TO SAVEPOINT s", "savepoint"),
         ("DELETE FROM t; DELETE FROM t", "one statement"),
