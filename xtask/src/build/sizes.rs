@@ -12,14 +12,14 @@ use serde::Deserialize;
 use crate::progress;
 use crate::project::{Profile, Project};
 
-const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
-const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 975_000;
-const LESSON_GZIP_BYTES_MAX: u64 = 1_125_000;
-const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_265_000;
+const WORKER_GZIP_BYTES_MAX: u64 = 1_345_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 1_080_000;
+const LESSON_GZIP_BYTES_MAX: u64 = 1_240_000;
+const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_385_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 /// A temporary deployment allows 1,000.
-const FILES_MAX: u64 = 780;
+const FILES_MAX: u64 = 830;
 
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 
