@@ -331,7 +331,9 @@ impl Kind {
                 TEMPLATE => "a template".to_owned(),
                 name => format!("`{name}`"),
             }));
-            format!("{} has no call `{name}`: use {}", self.noun(), names.join(", "))
+            let rest =
+                if self == Self::Cache { ", or a `row` for any other atomic change" } else { "" };
+            format!("{} has no call `{name}`: use {}{rest}", self.noun(), names.join(", "))
         })
     }
 }

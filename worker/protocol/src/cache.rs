@@ -163,7 +163,7 @@ impl Cache {
                 events.push(TraceKind::KeyRemoved { key, is_eviction: true });
                 return Some(CacheReply::Applied { value: None });
             }
-            CacheInput::Evict(_) => return Some(CacheReply::Unchanged),
+            CacheInput::Evict(_) => (Verb::Evict, Err(Code::Unchanged)),
             CacheInput::Set(set) => (Verb::Set, set_value(old, set, now_ms)),
             CacheInput::Delete(DeleteKey { if_equal, .. }) => {
                 let matches = value.is_some() && (if_equal.is_none() || if_equal == value);

@@ -1,6 +1,6 @@
 //! Parses SQL, and checks its names and types against a schema.
 //!
-//! Invariant: whatever a [`Database`](crate::Database) would not run as PostgreSQL does is an error
+//! Invariant: whatever a [`Database`] would not run as PostgreSQL does is an error
 //! that names an alternative.
 
 mod expression;
@@ -16,6 +16,8 @@ use crate::{Action, Database, Expression, Halt, Query, Schema, Setup};
 /// The error for a savepoint, in SQL or as a driver's call.
 pub const NO_SAVEPOINT: &str =
     "a model can't use a savepoint: avoid the error instead, as with `INSERT … ON CONFLICT`";
+const WEAKER_LOCK: &str = "a model has no row lock but `FOR UPDATE`: use that in your real code too, \
+                           because a weaker lock allows more races";
 /// The parser builds a long chain such as `1 + 1 + …` in a loop, but dropping it recurses.
 const STATEMENT_BYTES_MAX: usize = 1_000;
 const SETUP_BYTES_MAX: usize = 4_000;
@@ -124,6 +126,10 @@ fn statements(text: &str, bytes_max: usize) -> Parsed<Vec<ast::Statement>> {
         |error| match error {
             ParserError::RecursionLimitExceeded => {
                 "this SQL is nested too deeply: simplify it".to_owned()
+            }
+            // The parser lacks `FOR KEY SHARE` and `FOR NO KEY UPDATE`.
+            ParserError::ParserError(problem) if problem.contains("one of UPDATE or SHARE") => {
+                WEAKER_LOCK.to_owned()
             }
             ParserError::TokenizerError(problem) | ParserError::ParserError(problem) => {
                 // The position counts from the start of the template, which no editor shows.

@@ -36,6 +36,9 @@ pub(super) fn sentence(
                 .map_or("without a TTL".to_owned(), |ms| format!("with {} left", round_span(ms)));
             format!("{client} stores {} in {cache}, {ttl}.", entry(key.as_str(), value))
         }
+        KeyUnchanged { operation: Verb::Evict, key, .. } => {
+            format!("{} has no key `{key}` to evict.", capitalize(cache))
+        }
         KeyUnchanged { operation, outcome, key, value } => {
             let reason = match (outcome, value) {
                 (Code::Full, _) => format!("{cache} has reached its limit of keys"),

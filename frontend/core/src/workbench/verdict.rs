@@ -279,11 +279,16 @@ fn bounds(script: &Script, variant: &str, progress: &Progress) -> (String, Strin
     let [mut tried, mut untried] = tried_faults(script, variant);
     let reads_clock = code.is_some_and(|it| it.model.has_deadlines());
     tried.extend(reads_clock.then(|| "passing deadlines".to_owned()));
-    let has_database = code.is_some_and(|it| it.database().is_some());
+    let (has_database, has_other_faults) =
+        (code.is_some_and(|it| it.database().is_some()), !tried.is_empty());
     tried.extend(has_database.then(|| "statements that stall or reorder their rows".to_owned()));
     untried.extend(UNTRIED.map(str::to_owned));
     let (faults, kinds) = match tried.is_empty() {
         true => ("without faults".to_owned(), String::new()),
+        false if !has_other_faults => (
+            format!("with no fault but up to {FAULTS_MAX} stalled or reordered statements"),
+            String::new(),
+        ),
         false => (
             format!("with up to {FAULTS_MAX} faults in a run"),
             format!("It tried {}. ", list(&tried)),

@@ -124,7 +124,9 @@ pub(super) fn stated(code: &Code) -> Result<Vec<StatedRule>, Error> {
                 Some(field) if !fields.contains(&field) => fields.push(field),
                 // Otherwise the name can be a field of some other value.
                 None if code.source.contains(&path) => {
-                    let message = format!("no request stores `{path}`: check its spelling");
+                    let message = format!(
+                        "no request stores `{path}`: check its spelling, and name it in a plain string"
+                    );
                     return Err(Error { span: rule.span, message });
                 }
                 _ => {}

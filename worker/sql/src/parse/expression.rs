@@ -11,7 +11,7 @@ use crate::{Aggregate, Column, Datum, Expression, Operator, Table, Type};
 
 pub(super) const SUBQUERY: (&str, &str) = (
     "a subquery",
-    "run it first, as a statement of its own, which can hide a race on their shared snapshot",
+    "run it first, in the same `sql.begin`, which can hide a race on their shared snapshot",
 );
 const FUNCTIONS: &str =
     "the functions are `count`, `sum`, `min`, `max`, `coalesce`, `greatest`, `least` and `now`";

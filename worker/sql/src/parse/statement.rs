@@ -7,7 +7,7 @@ use sqlparser::ast::{
 };
 
 use super::expression::{Checker, SUBQUERY, arguments, function_name};
-use super::{NO_SAVEPOINT, Parsed, identifier, plain_name, reject, unsupported};
+use super::{NO_SAVEPOINT, Parsed, WEAKER_LOCK, identifier, plain_name, reject, unsupported};
 use crate::{
     Action, Assignment, Datum, Expression, Locking, OnConflict, Order, Output, Query, Schema,
     Statement, Type,
@@ -343,7 +343,7 @@ fn locking(query: &ast::Query) -> Parsed<Option<Locking>> {
             Some(NonBlock::Nowait) => Locking::Nowait,
             Some(NonBlock::SkipLocked) => Locking::SkipLocked,
         })),
-        _ => unsupported("a shared lock", "use `FOR UPDATE`"),
+        _ => Err(WEAKER_LOCK.to_owned()),
     }
 }
 

@@ -10,8 +10,10 @@ use super::{Parsed, identifier, plain_name, reject, unsupported};
 use crate::{Column, Expression, Table, Type};
 
 const DEFERRED: (&str, &str) = ("a deferred constraint", "remove `DEFERRABLE`");
-const FOREIGN_KEY: (&str, &str) =
-    ("a foreign key", "remove it, and lock the parent row with `FOR UPDATE` where that matters");
+const FOREIGN_KEY: (&str, &str) = (
+    "a foreign key",
+    "remove it, and where it matters, lock the parent row with `FOR UPDATE` in your real code too",
+);
 
 pub(super) fn parse(create: &CreateTable) -> Parsed<Table> {
     let is_derived = create.query.is_some() || create.like.is_some() || create.inherits.is_some();

@@ -236,7 +236,7 @@ fn skip(voice: Voice<'_>, index: usize, line: usize) -> String {
         }
         TraceKind::JobMoved { turn: JobTurn::Stops, .. } => format!("exited early{place}"),
         TraceKind::JobMoved { condition: Some(_), .. } => format!("skipped the rest{place}"),
-        _ => format!("skipped the code behind the condition{place}"),
+        _ => format!("skipped work because of the condition{place}"),
     }
 }
 

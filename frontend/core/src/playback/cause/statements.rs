@@ -1,4 +1,4 @@
-//! Adds what has gone wrong inside a database: an error, a deadlock, a stall or another order of rows.
+//! Adds what has gone wrong inside a database: an error, a missed row, a stall or another order of rows.
 
 use protocol::trace::TraceKind::{self, *};
 use sql::state::DEADLOCK_DETECTED;
@@ -20,8 +20,15 @@ impl Walk<'_> {
                 requests.later(own.client, own.sent).all(|it| it.attempt == own.attempt)
             })
         };
+        let is_explained = self.flaws.iter().any(|flaw| flaw.kind.is_decisive());
         for at in self.start..self.end {
             match &log.at(at).kind {
+                // A write that matches no row is no error, so its function may not have noticed.
+                StatementExecuted { statement, result, .. }
+                    if statement.is_write && result.count == 0 && !is_explained && is_final(at) =>
+                {
+                    self.add(at, LinkKind::Update);
+                }
                 StatementFailed { .. } if !is_final(at) => {}
                 StatementFailed { error, .. } if error.code == DEADLOCK_DETECTED => {
                     self.deadlock(at)
