@@ -56,7 +56,7 @@ const NOTE_PREFIX: &str = "remark/";
 const CHECKPOINT_BATCHES: usize = 512;
 
 /// The current version of the lab's stored data. Raise it when you add a column or a field.
-pub(super) const SCHEMA: u64 = 3;
+pub(super) const SCHEMA: u64 = 4;
 
 /// A lab's metadata, stored as JSON in the `about` column. Field names must not change.
 #[derive(Clone, Debug, Serialize, Deserialize)]
