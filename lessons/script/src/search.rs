@@ -68,7 +68,7 @@ use system::{Reductions, State, System};
 pub const FAULTS_MAX: u8 = 3;
 /// The most clients that can have a job.
 pub const CLIENTS_MAX: usize = 3;
-/// The most objects in the script.
+/// The most objects in a model.
 pub const OBJECTS_MAX: usize = 6;
 /// The attempts of one client that are tried in every order, besides the iterations of a job's loop.
 pub const ATTEMPTS_MAX: u8 = 5;

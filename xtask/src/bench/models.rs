@@ -1,4 +1,5 @@
-//! The search of models in the site's wasm: the course's functions, the sandbox's examples, and one design beside SPIN.
+//! The search of models in the site's wasm: the course's functions, the sandbox's examples, and one
+//! design beside SPIN.
 
 use std::fs;
 use std::path::Path;

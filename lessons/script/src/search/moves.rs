@@ -9,7 +9,7 @@ use crate::job::Mishap;
 use crate::{JobFault, PlanChange};
 
 /// One thing that happens. A client's number is its position among those that have a job, and an
-/// object's among those declared.
+/// object's among those that the search has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Move {
     /// The client resumes if it is paused, and takes a step.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use function::calls::Kind;
 use protocol::fence::Column;
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Field;
 use protocol::sim::World;
 use protocol::trace::field::stored_column;
@@ -30,7 +30,8 @@ pub(super) fn system<'a>(
 ) -> Result<System<'a>, String> {
     let interpreters = script.interpreters(variant);
     let code = script.code(variant).ok_or(NO_MODEL)?;
-    check(script, variant, interpreters.len())?;
+    let nodes = searched_objects(script, variant, code);
+    check(script, variant, interpreters.len(), nodes.len())?;
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
     let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
     block_on(runner.ensure_set_up()).map_err(|error| match error.line {
@@ -41,7 +42,7 @@ pub(super) fn system<'a>(
     check_rules(script, code, &world)?;
 
     // An error's message can name a client or an ID.
-    let (program, nodes) = (&code.model.program, &script.declarations.objects);
+    let program = &code.model.program;
     let renames_ids = reductions.renames_ids && !program.reads_field("message");
     let makes_random_ids = program.makes_random_ids();
     // A real random ID is made from its client's name.
@@ -89,8 +90,14 @@ pub(super) fn system<'a>(
     })
 }
 
-fn check(script: &Script, variant: &str, n_clients: usize) -> Result<(), String> {
-    let n_objects = script.declarations.objects.len();
+/// A script can declare more objects than its model, for its steps or for another variant.
+fn searched_objects<'a>(script: &'a Script, variant: &str, code: &'a Code) -> &'a [NodeId] {
+    let mut fields = script.stated_rules(variant).flat_map(|rule| rule.fields());
+    let is_enough = !code.is_converted() && fields.all(|(object, _)| code.nodes.contains(object));
+    if is_enough { &code.nodes } else { &script.declarations.objects }
+}
+
+fn check(script: &Script, variant: &str, n_clients: usize, n_objects: usize) -> Result<(), String> {
     let is_plain = |command: &Command| match command {
         Command::Client { action, start, .. } => {
             !start
