@@ -109,9 +109,8 @@ export default class extends WorkerEntrypoint {
 
     const response = await gateway.fetch(new Request(request.url.replace(/\/evict$/, "")));
     const { lab, objects } = await response.json();
-    const stubs = objects.map(({ kind, name }) =>
-      this.env[`${kind.toUpperCase()}S`].getByName(`${lab}/${kind}/${name}`),
-    );
+    const namespaceOf = (kind) => this.env[kind === "database" ? "SQL_DATABASES" : `${kind.toUpperCase()}S`];
+    const stubs = objects.map(({ kind, name }) => namespaceOf(kind).getByName(`${lab}/${kind}/${name}`));
     let evicted = 0;
     for (const stub of [...stubs, this.env.LABS.getByName(lab)]) {
       if (!(await stub.isIdle())) continue;
