@@ -72,7 +72,8 @@ async function checkLongestQuestions(phone, projector) {
   ).flat();
   assert.ok(questions.length > 40, `found ${questions.length} questions`);
   const longest = questions.toSorted((a, b) => b.nLines - a.nLines).slice(0, N_LONGEST);
-  for (const { slug, html, place } of sweep(longest)) {
+  const reviews = questions.filter(({ slug }) => slug === "do-you-need-a-lock");
+  for (const { slug, html, place } of sweep([...new Set([...longest, ...reviews])])) {
     const host = await connect();
     await host.show({ lesson: slug, view, ...place });
     await check(host, html);

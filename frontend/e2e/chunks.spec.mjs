@@ -35,14 +35,14 @@ test("a page downloads only the wasm that it preloads, which its size budget cou
     };
     await home.open();
     const [, ...chunks] = await assertPreloaded();
-    assert.ok(chunks.length === 4 && chunks.every((url) => url.includes("running")));
+    assert.ok(chunks.length === 7 && chunks.every((url) => url.includes("running")));
     // The first move adds only the simulator, which tries each suggestion.
     await home.pauseA();
     await page.getByText("Press Resume on A's card").waitFor();
     for (const url of requested.splice(0)) assert.match(url, /simulator/);
     await lesson.open(SLUG);
     await lesson.run();
-    assert.equal((await assertPreloaded()).length, 5);
+    assert.equal((await assertPreloaded()).length, 8);
   }),
 );
 
