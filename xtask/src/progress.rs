@@ -19,7 +19,7 @@ use crate::process::{self, Group};
 use crate::project::Project;
 
 /// The timeout for each step. A background step can spend most of a test run waiting for the CPU.
-const LIMIT: Duration = Duration::from_hours(1);
+const LIMIT: Duration = Duration::from_hours(2);
 const FIRST_AFTER: Duration = Duration::from_secs(1);
 const REPORT_INTERVAL: Duration = Duration::from_secs(20);
 /// How much of a failed step's output is printed.
@@ -105,7 +105,7 @@ pub(crate) fn attempt(project: &Project, label: &str, command: &mut Command) -> 
     line(&format!("  {mark} {label}  {}", seconds(started_at.elapsed())));
     let mut output = String::from_utf8_lossy(&fs::read(&log)?).into_owned();
     if status.is_none() {
-        output.push_str("\nended by xtask: it took longer than an hour\n");
+        output.push_str("\nended by xtask: it took longer than two hours\n");
     }
     Ok(Outcome { success, output, log })
 }
