@@ -190,5 +190,10 @@ leases: made_version namespace name version made_at_ms spec labels annotations
 leaders: since lease holder
 effects: action count amount
 idempotency_keys: idempotency_key action amount count expires_at_ms
-drafts: id action amount count settlement settles_at_ms";
+drafts: id action amount count settlement settles_at_ms
+rows: id table values
+transactions: id state
+sequences: table last
+schema: id definition
+keys: key value expires_at_ms";
 }

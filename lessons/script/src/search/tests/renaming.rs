@@ -89,7 +89,9 @@ fn assert_same_after_renaming(text: &str, seed: u64) {
 
 #[test]
 fn the_modeled_reports_keep_their_verdicts() {
-    for ((_, text), seed) in verdicts::scripts().filter(|it| !it.0.starts_with("model-")).zip(0..) {
+    // `tests/naive` renames what is in TypeScript.
+    let has_job_lines = |(_, text): &(String, String)| !text.contains("from \"fencepost\"");
+    for ((_, text), seed) in verdicts::scripts().filter(has_job_lines).zip(0..) {
         assert_same_after_renaming(&text, seed);
     }
 }
