@@ -177,7 +177,10 @@ test("a fault's checkbox is recorded in the file, and a run outside the bounds o
       await page.getByRole("checkbox", { name }).uncheck();
     }
     await says(HOLDS);
-    assert.match(await editor.inputValue(), /rule, faults }.*\nfaults\(\["key-expiry", "slow-payment", "eviction"\]\);\n$/s);
+    assert.match(
+      await editor.inputValue(),
+      /rule, faults }.*\nfaults\(\["key-expiry", "slow-payment", "eviction"\]\);\n$/s,
+    );
     await press("Your run");
     await says("This run breaks “One charge per invoice”.");
   }));

@@ -73,8 +73,11 @@ export class Client {
   }
 
   /** Stops the function where it is, without its `catch` and `finally` blocks. */
-  crash() {
+  stop() {
     this.#hasCrashed = true;
+  }
+
+  close() {
     return this.#pool.end({ timeout: 0 });
   }
 

@@ -41,10 +41,13 @@ async function settle(clients) {
 }
 
 async function crash(name, client) {
-  await client.crash();
-  const terminate = () =>
-    admin`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = ${name}`;
-  while ((await terminate()).length > 0);
+  const terminate = (states) => admin`
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = ${name} AND state LIKE ${states}`;
+  client.stop();
+  // A statement that waits for its own client's transaction would otherwise commit as that one ends.
+  while ((await terminate("active")).length > 0);
+  await client.close();
+  while ((await terminate("%")).length > 0);
 }
 
 async function stored({ tables, views }) {
