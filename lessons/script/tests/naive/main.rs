@@ -261,7 +261,11 @@ fn sweep_written_models_get_the_same_verdict_in_node() {
     for lesson in test_support::entries(&root.join("../course")) {
         if lesson.join("models").is_dir() {
             for path in test_support::files(lesson.join("models"), "ts") {
-                sources.push((with_rule(fs::read_to_string(&path).unwrap()), path));
+                let source = fs::read_to_string(&path).unwrap();
+                // The naive checker has no SQL. `tests/stores` runs these on PostgreSQL.
+                if !source.contains("database(") {
+                    sources.push((with_rule(source), path));
+                }
             }
         }
     }
