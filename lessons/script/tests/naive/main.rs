@@ -259,7 +259,8 @@ fn sweep_written_models_get_the_same_verdict_in_node() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut sources = Vec::new();
     for lesson in test_support::entries(&root.join("../course")) {
-        if lesson.join("models").is_dir() {
+        // Node can't change a lease's rules, as the editor of these models does.
+        if lesson.join("models").is_dir() && !lesson.ends_with("renewal-is-not-acquisition") {
             for path in test_support::files(lesson.join("models"), "ts") {
                 let source = fs::read_to_string(&path).unwrap();
                 // The naive checker has no SQL. `tests/stores` runs these on PostgreSQL.
