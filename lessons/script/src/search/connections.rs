@@ -8,7 +8,6 @@ use protocol::trace::ObjectRecord;
 use sql::{Database, Transaction};
 
 use super::Move;
-use super::clients::Input;
 use super::objects::Id;
 use super::system::{START_MS, State, System};
 use crate::PlanChange;
@@ -29,7 +28,8 @@ impl System<'_> {
         self.transactions(state).iter().any(Transaction::has_locks)
     }
 
-    /// Whether the client's first statement is under way, although its job still stands on that line.
+    /// Whether the client has a suspended autocommit statement. If that is its first request, its job
+    /// doesn't count as working yet.
     pub(super) fn has_begun(&self, state: &State, client: usize) -> bool {
         let mut all = self.transactions(state).iter();
         all.any(|it| it.is_implicit && it.connection.client == self.name(client))
@@ -89,18 +89,6 @@ impl System<'_> {
         let orders = choices.rotations.into_iter().filter(|_| own.plan.is_default());
         let stalls = choices.stalls.into_iter().filter(|_| own.plan.stall.is_none());
         Ok(stalls.map(PlanChange::Stall).chain(orders.map(PlanChange::Reorder)).collect())
-    }
-
-    pub(super) fn change_plan(
-        &mut self,
-        state: &State,
-        client: usize,
-        change: PlanChange,
-    ) -> Result<State, String> {
-        let (mut after, input) = (*state, Input::Plan(change));
-        after.clients[client] =
-            self.clients.take(state.clients[client], input, state.now_ms, &self.objects)?.next;
-        Ok(after)
     }
 
     /// Rolls back what no job and no request has a connection for. `failed` is a client that has just given

@@ -141,7 +141,7 @@ impl<'a> System<'a> {
             Move::Plan(client, change)
                 if sender.is_none_or(|it| it == usize::from(client)) && !state.must_wait =>
             {
-                Some(self.change_plan(state, client.into(), change)?)
+                Some(self.with_input(state, client.into(), Input::Plan(change))?)
             }
             Move::Plan(..) => None,
             _ if sender.is_some() => None,
@@ -336,10 +336,15 @@ impl<'a> System<'a> {
         if !matches!(request, Some(Request::ConfirmDraft(_))) {
             return Ok(None);
         }
-        let (mut after, input) = (*state, Input::SlowPayment(settlement));
+        self.with_input(state, client, Input::SlowPayment(settlement)).map(Some)
+    }
+
+    /// The state after an input that changes only its client.
+    fn with_input(&mut self, state: &State, client: usize, input: Input) -> Result<State, String> {
+        let mut after = *state;
         after.clients[client] =
             self.clients.take(state.clients[client], input, state.now_ms, &self.objects)?.next;
-        Ok(Some(after))
+        Ok(after)
     }
 
     fn lose_lock(&mut self, state: &State, node: usize) -> Result<State, String> {
