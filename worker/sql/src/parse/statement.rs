@@ -71,6 +71,12 @@ impl<'a> Checker<'a> {
         let (order, limit) = (self.order(query.order_by.as_ref())?, limit(query)?);
         let locking = locking(query)?;
         let is_plain = order.is_empty() && limit.is_none() && locking.is_none();
+        // PostgreSQL would sort by the result, and not by the table's column of that name.
+        let is_shadowed = select.projection.iter().any(|item| {
+            matches!(item, SelectItem::ExprWithAlias { alias, .. }
+                if order.iter().any(|it| it.column == identifier(alias)))
+        });
+        reject(&[(is_shadowed, "a result's name in `ORDER BY`", "give the result another name")])?;
         let action = Action::Select { order, limit, locking };
         let mut statement = self.statement(action, select.selection.as_ref(), None)?;
         self.takes_aggregates = true;

@@ -37,6 +37,7 @@ fn sql_that_the_model_would_not_run_as_postgresql_does_is_an_error() {
         ("SELECT n FROM t FOR NO KEY UPDATE", "a weaker lock"),
         ("SELECT count(*) FROM t FOR UPDATE", "FOR UPDATE"),
         ("SELECT count(*) FROM t GROUP BY n", "`GROUP BY`"),
+        ("SELECT 0 - n AS n FROM t ORDER BY n", "another name"),
         ("SELECT n FROM t ORDER BY at", "order by a number"),
         ("SELECT n FROM t WHERE s < 'a'", "compare numbers"),
         ("SELECT n FROM t WHERE at = now()", "comparison of times"),
