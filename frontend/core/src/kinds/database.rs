@@ -72,7 +72,7 @@ pub(super) fn sentence(
 
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
-    diagram::contents(object, snapshot).text()
+    diagram::contents(object, snapshot, snapshot.at_ms).text()
 }
 
 pub(super) fn menu_actions(_: &str, _: &str, _: &Scenario) -> Vec<MenuAction> {

@@ -1,5 +1,7 @@
 //! Formats what a database or a cache has stored or returned.
 
+use std::fmt::Display;
+
 use protocol::database::LoggedStatement;
 use sql::{ChangeKind, Datum, ResultSet, RowChange, state};
 
@@ -85,7 +87,7 @@ pub(crate) fn progress(n_rows: usize) -> String {
     }
 }
 
-pub(crate) fn pairs<'a>(values: impl Iterator<Item = (&'a String, &'a Datum)>) -> String {
+pub(crate) fn pairs<'a>(values: impl Iterator<Item = (&'a String, impl Display)>) -> String {
     Vec::from_iter(values.map(|(column, value)| format!("{column} = {value}"))).join(", ")
 }
 

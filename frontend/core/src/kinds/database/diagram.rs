@@ -2,15 +2,15 @@
 
 use protocol::database::Database;
 use protocol::trace::TraceKind;
-use sql::{ChangeKind, Row, RowChange, Table};
+use sql::{ChangeKind, Datum, Row, RowChange, Table};
 
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
 use crate::playback::{Names, Object, Snapshot, State, Tone};
-use crate::wording::count;
 use crate::wording::stores::{
     VALUES_MAX, error_name, in_row, is_granted, only_row, outcome, pairs, progress,
 };
+use crate::wording::{count, round_span};
 
 /// A card lists the rows of a table that has at most this many, and otherwise counts them.
 const LISTED_ROWS_MAX: usize = 2;
@@ -44,11 +44,12 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind, _: &Names) -> Opt
 }
 
 pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
-    contents(object, moment.snapshot)
+    contents(object, moment.snapshot, moment.now_ms)
 }
 
 /// The open transactions and who waits for whom, and then the committed rows.
-pub(super) fn contents(object: &Object, Snapshot { emphasis, .. }: &Snapshot) -> Card {
+pub(super) fn contents(object: &Object, snapshot: &Snapshot, now_ms: u64) -> Card {
+    let (emphasis, now_ms) = (&snapshot.emphasis, snapshot.clocks.time_ms(&object.node, now_ms));
     let Some(database) = object.record_of::<Database>() else {
         return Card::new("no tables", Tone::Plain);
     };
@@ -82,11 +83,12 @@ pub(super) fn contents(object: &Object, Snapshot { emphasis, .. }: &Snapshot) ->
             continue;
         }
         for Row { values, .. } in &rows {
+            let values = values.iter().map(|value| value_text(value, now_ms));
             let cells = table.columns.iter().map(|column| &column.name).zip(values);
             let (key, rest): (Vec<_>, Vec<_>) =
                 cells.partition(|it| table.primary_key.contains(it.0));
-            let text = |cells: &[(_, &sql::Datum)]| {
-                Vec::from_iter(cells.iter().map(|it| it.1.to_string())).join(", ")
+            let text = |cells: &[(_, String)]| {
+                Vec::from_iter(cells.iter().map(|it| it.1.as_str())).join(", ")
             };
             let name =
                 if rows.len() > 1 && !key.is_empty() { text(&key) } else { table.name.clone() };
@@ -95,4 +97,13 @@ pub(super) fn contents(object: &Object, Snapshot { emphasis, .. }: &Snapshot) ->
         }
     }
     card
+}
+
+/// A timestamp is relative to the database's clock: `now() + 30 s`.
+fn value_text(value: &Datum, now_ms: u64) -> String {
+    let Datum::Time { at_ms } = value else { return value.to_string() };
+    match at_ms - now_ms.cast_signed() {
+        0 => "now()".to_owned(),
+        ms => format!("now() {} {}", if ms > 0 { '+' } else { '-' }, round_span(ms.unsigned_abs())),
+    }
 }
