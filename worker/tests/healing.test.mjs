@@ -115,6 +115,25 @@ for (const point of POINTS) {
   });
 }
 
+test("a read that overlaps a crash never shows the step that the crash loses", async () => {
+  // A read waits while the lab takes the object's events, which is when the crash has to begin.
+  for (let round = 0; round < 30; round += 1) {
+    const lab = await bank(holder.server);
+    await lab.control("transaction/t", "crash", { at: "before_done", stay_down: true });
+    const phases = new Set();
+    const isDown = async () => {
+      const { body } = await lab.call("GET", "/transactions/t");
+      phases.add(body.record?.transaction?.phase);
+      return body.down;
+    };
+    const read = async () => {
+      while (!(await isDown()));
+    };
+    await Promise.all([run(lab, "t"), ...Array.from({ length: 8 }, read)]);
+    assert.ok(phases.has("commit") && !phases.has("done_commit"), `round ${round}: ${[...phases]}`);
+  }
+});
+
 test("an object that dies behind its answer: the answer is whole, or says that it crashed", async () => {
   const outcomes = [];
   for (let round = 0; round < 2; round += 1) {

@@ -23,7 +23,9 @@ impl<M: ObjectType + 'static> MachineObject<M> {
             self.abort_on_error(stored.write_alarm(&self.state))?;
             Ok(stored.unsent.last_ordinal())
         })?;
-        self.report_to_lab(ordinal).await
+        self.report_to_lab(ordinal).await?;
+        // A crash may have begun during the report, and memory then has a turn that will be lost.
+        self.with_running(|_| Ok(()))
     }
 
     pub(super) fn inspect(&self) -> Result<ApiResponse, Problem> {
