@@ -259,11 +259,14 @@ fn sweep_written_models_get_the_same_verdict_in_node() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut sources = Vec::new();
     for lesson in test_support::entries(&root.join("../course")) {
-        // Node can't change a lease's rules, as the editor of these models does.
-        if lesson.join("models").is_dir() && !lesson.ends_with("renewal-is-not-acquisition") {
+        // The naive checker can't change an object's rules, as a lesson can for its models.
+        if lesson.join("models").is_dir()
+            && !fs::read_to_string(lesson.join("text.md")).unwrap().contains("@script rules")
+        {
             for path in test_support::files(lesson.join("models"), "ts") {
                 let source = fs::read_to_string(&path).unwrap();
-                // The naive checker has no SQL. `tests/stores` runs these on PostgreSQL.
+                // Nor does it have SQL. `tests/stores` or `recipes/reviews.test.mjs` runs each
+                // of those listings on PostgreSQL.
                 if !source.contains("database(") {
                     sources.push((with_rule(source), path));
                 }
