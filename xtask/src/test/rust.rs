@@ -87,11 +87,20 @@ impl Selection {
     }
 }
 
+/// [`LIGHT`], optimized in the weekly tier, whose full sweeps take longer than the extra compilation.
+fn light(context: &Context<'_>) -> Selection {
+    if context.includes(Tier::Weekly) {
+        Selection { profile: HEAVY.profile, ..LIGHT }
+    } else {
+        LIGHT
+    }
+}
+
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
     let is_extended = context.includes(Tier::Extended);
     if context.includes(Tier::Quick) {
-        let mut command = LIGHT.command(context, &UNIT_TESTS);
+        let mut command = light(context).command(context, &UNIT_TESTS);
         // CI selects the release build, and its extended tier runs all of the core's tests.
         if !is_extended && context.profile == Profile::Dev {
             command.args(["--package", CORE]);
@@ -103,7 +112,7 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
         report += run(context, "compiler tests", &mut COMPILER.command(context, &[]))?;
         // These wait for PostgreSQL with a timeout, so they must not be starved.
         let normal = Context { priority: Priority::Normal, ..*context };
-        let mut command = LIGHT.command(&normal, &["stores"]);
+        let mut command = light(context).command(&normal, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         command.env("PATH", servers::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;
@@ -119,11 +128,11 @@ fn heavy_unit_tests(context: &Context<'_>) -> Command {
 }
 
 pub(super) fn gate(context: &Context<'_>) -> Result<Report> {
-    run(context, "dependency gate", &mut LIGHT.command(context, &["dependencies"]))
+    run(context, "dependency gate", &mut light(context).command(context, &["dependencies"]))
 }
 
 pub(super) fn golden(context: &Context<'_>) -> Result<Report> {
-    run(context, "golden tests", &mut LIGHT.command(context, &["golden"]))
+    run(context, "golden tests", &mut light(context).command(context, &["golden"]))
 }
 
 pub(super) fn model(context: &Context<'_>) -> Result<Report> {
