@@ -78,8 +78,6 @@ impl Selection {
     /// A command that runs these integration tests.
     fn command(&self, context: &Context<'_>, tests: &[&str]) -> Command {
         let mut command = context.cargo();
-        // The model tests spend a quarter of their time in malloc. This enlarges its thread caches.
-        command.env("GLIBC_TUNABLES", "glibc.malloc.tcache_count=65535");
         command.args(["test", "--no-fail-fast", self.profile]);
         command.args(self.packages.iter().flat_map(|package| ["--package", package]));
         command.args(tests.iter().flat_map(|test| ["--test", test]));
